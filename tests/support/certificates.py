@@ -31,9 +31,9 @@ class Authority:
         )
 
     @classmethod
-    def unknown(cls):
-        """Return one of the same name as that of the role, and of another key."""
-        key, name = ec.generate_private_key(ec.SECP256R1()), _name("CA of the Citus nodes")
+    def unknown(cls, called="CA of the Citus nodes"):
+        """Return one of a new key, by default of the same name as that of the role."""
+        key, name = ec.generate_private_key(ec.SECP256R1()), _name(called)
         return cls(key, _built(name, name, key.public_key(), -HOUR, HOUR, True).sign(key, hashes.SHA256()))
 
     def pem(self):

@@ -52,9 +52,8 @@ def _secured(plain, host, options):
     if plain.recv(1) != b"S":
         raise Refused("the server takes no TLS")
     mode = options.get("sslmode", "prefer")
-    context = ssl.create_default_context()
-    # what refuses some CAs from Python 3.13 on, and no client of PostgreSQL does
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    # as libpq: Python's default would trust the CAs of the machine too, and from 3.13 on refuse some others
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if mode.startswith("verify"):
         context.load_verify_locations(options.get("sslrootcert", ""))
     context.check_hostname = mode == "verify-full"

@@ -1,5 +1,6 @@
 """A connection to the server of this machine, for programs that run beside it."""
 
+import functools
 import inspect
 import sys
 
@@ -48,12 +49,7 @@ def _client(address, port, password, username, db, seconds):
     # newer versions of redis-py tell the server who they are, which not every user may
     known = inspect.signature(redis.Redis).parameters
     silent: dict = {name: None for name in ("lib_name", "lib_version") if name in known}
-    path = trust.authorities(address, port)
-    encrypted: dict = {}
-    if path:
-        encrypted = {"ssl": True, "ssl_ca_certs": path, "ssl_check_hostname": trust.has_name(address)}
-        encrypted.update(zip(("ssl_certfile", "ssl_keyfile"), trust.own(path) or ()))
-    return redis.Redis(
+    client = redis.Redis(
         host=address,
         port=port,
         db=db,
@@ -62,5 +58,21 @@ def _client(address, port, password, username, db, seconds):
         socket_connect_timeout=min(5, seconds),
         socket_timeout=seconds,
         **silent,
-        **encrypted,
     )
+    client.connection_pool.connection_class = _connection_class()
+    return client
+
+
+@functools.lru_cache(maxsize=1)
+def _connection_class():
+    """Return a connection of redis-py that speaks TLS where trust.py says so.
+
+    Its own SSLConnection trusts the CAs of the machine beside those that it is given, and reads them all each time.
+    """
+
+    class Connection(redis.Connection):
+        def _connect(self):
+            plain, path = super()._connect(), trust.authorities(self.host, self.port)
+            return trust.encrypted(plain, self.host, path) if path else plain
+
+    return Connection

@@ -64,7 +64,7 @@ class Connection:
         connection = socket.create_connection(self._endpoint, timeout=self._connect_seconds)
         path = trust.authorities(*self._endpoint)
         if path:
-            connection = trust.encrypted(connection, self._endpoint[0], path, self.shown)
+            connection = trust.encrypted(connection, self._endpoint[0], path, self.shown, may_have_ended=True)
         if self._connect_seconds != self._seconds:
             connection.settimeout(self._seconds)
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -75,23 +75,25 @@ def own(path):
     return None
 
 
-def has_name(host):
+def _has_name(host):
     """Whether a server has to show a certificate in this name: on the loopback it can only be of this machine."""
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
 
-def encrypted(connection, host, path, shown=()):
+def encrypted(connection, host, path, shown=(), may_have_ended=False):
     """Return a connected socket as one that speaks TLS. Raises an OSError where its certificate does not count.
 
-    One that has ended does: whoever comes to exchange it must not be shut out by it. `shown` is what own() returns,
-    for who comes as somebody else.
+    The CAs in `path` count, and none of the machine. `may_have_ended` is for whoever comes to exchange a certificate,
+    and must not be shut out by it. `shown` is what own() returns, for who comes as somebody else.
     """
-    context = _context(path, has_name(host), shown or own(path), os.stat(path).st_mtime_ns)
+    shown = shown or own(path) or ()
+    written = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *shown)))
+    context = _context(path, _has_name(host), shown, may_have_ended, written)
     return context.wrap_socket(connection, server_hostname=str(host))
 
 
 @functools.lru_cache(maxsize=8)
-def _context(path, named, shown, _modified):
+def _context(path, named, shown, may_have_ended, _written):
     # it takes 20 ms, which a machine without TLS does not pay
     import ssl
 
@@ -99,7 +101,8 @@ def _context(path, named, shown, _modified):
     context.check_hostname = named
     # from 3.13 on Python refuses CAs that do not say what their key is for, and servers take them
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    context.verify_flags |= ANY_TIME
+    if may_have_ended:
+        context.verify_flags |= ANY_TIME
     if shown:
         context.load_cert_chain(*shown)
     return context

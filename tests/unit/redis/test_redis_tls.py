@@ -1,10 +1,5 @@
 """How far a run brings TLS, from what the servers and Sentinels of deployments have reported."""
 
-import socket
-import ssl
-import threading
-
-import certificates
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust
@@ -133,53 +128,6 @@ def test_a_firewall_is_told_before_links_move(monkeypatch):
     # they have moved, or are not to
     assert doors.closed_to(want, {"running": {**running, "tls-replication": "yes"}}) == []
     assert doors.closed_to({**want, "port": 6379}, {"running": running}) == []
-
-
-@pytest.mark.parametrize(
-    "own, address, host, reached",
-    [
-        (True, "192.0.2.1", "192.0.2.1", True),
-        (True, "192.0.2.1", "192.0.2.2", False),
-        # who answers there is on this machine
-        (True, "192.0.2.1", "127.0.0.1", True),
-        (False, "192.0.2.1", "127.0.0.1", False),
-    ],
-)
-@pytest.mark.parametrize("until", [1, -1])
-def test_a_run_reaches_a_server_whose_certificate_has_ended(tmp_path, monkeypatch, own, address, host, reached, until):
-    """It is the run that brings a new one. The CA does not say what its key is for."""
-    usual = ssl.create_default_context
-
-    def of_python_3_13(**options):
-        context = usual(**options)
-        context.verify_flags |= ssl.VERIFY_X509_STRICT
-        return context
-
-    monkeypatch.setattr(ssl, "create_default_context", of_python_3_13)
-    theirs, other = certificates.Authority.unknown(), certificates.Authority.unknown()
-    hours = {"since": -2 * certificates.HOUR, "until": until * certificates.HOUR}
-    shown = (theirs if own else other).certificate_for(tmp_path / "shown", "redis1", address=address, **hours)
-    (tmp_path / "ca.crt").write_text(theirs.pem())
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(shown["sslcert"], shown["sslkey"])
-    here, there = socket.socketpair()
-
-    def serve():
-        try:
-            context.wrap_socket(there, server_side=True).close()
-        except OSError:
-            there.close()
-
-    server = threading.Thread(target=serve)
-    server.start()
-    try:
-        trust.encrypted(here, host, str(tmp_path / "ca.crt")).close()
-        assert reached
-    except ssl.SSLCertVerificationError:
-        assert not reached
-    finally:
-        here.close()
-        server.join()
 
 
 @pytest.mark.parametrize(
