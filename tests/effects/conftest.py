@@ -4,6 +4,7 @@ These tests change, break and reboot the hosts, which is why they ask for hosts 
 """
 
 import json
+import os
 import re
 import tempfile
 import time
@@ -26,6 +27,9 @@ PARTS = {
 }
 # of a whole session; a run that is killed reads its file no more
 MORE = tempfile.TemporaryDirectory(prefix="cistern-more-")
+# For each connection by TLS, redis-py reads the file with all CAs of this machine: 70 ms in which a client of the tests
+# asks nothing. Who needs one of them finds it in their folder.
+os.environ["SSL_CERT_FILE"] = os.devnull
 
 
 class Run:

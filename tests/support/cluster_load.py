@@ -12,7 +12,7 @@ from redis.cluster import ClusterNode, RedisCluster
 from redis.crc import key_slot
 from redis.exceptions import RedisClusterException
 from redis.retry import Retry
-from write_ledger import gaps
+from write_ledger import gaps, key_of
 
 SLOTS = 16384
 
@@ -42,6 +42,15 @@ class ClusterLoad(Load):
             protocol=2,
             **self.encrypted,
         )
+
+    def numbers(self, writer):
+        """Yield those of each part in turn: by chance alone twenty keys in a row miss one, which looks like a gap."""
+        numbers = super().numbers(writer)
+        for part in itertools.cycle({*self.parts.values()}):
+            yield next(n for n in numbers if self.part_of(writer, n) == part)
+
+    def part_of(self, writer, n):
+        return self.parts[key_slot(key_of(self.run, writer, n).encode())]
 
     def _failed(self, error, client):
         self.errors.note(error, time.monotonic())
@@ -76,7 +85,7 @@ class ClusterLoad(Load):
         began, ended = min((write.at for write in writes), default=self.began), self.ended or time.monotonic()
         times = {part: [] for part in self.parts.values()}
         for write in writes:
-            times[self.parts[key_slot(write.key(self.run).encode())]].append(write.at)
+            times[self.part_of(write.writer, write.n)].append(write.at)
         return [gap for each in times.values() for gap in gaps(each, began, ended)]
 
     def result(self):

@@ -11,6 +11,7 @@ one whose reply was lost may be there or not, so it counts as failed, and the ne
 import argparse
 import collections
 import dataclasses
+import itertools
 import json
 import os
 import random
@@ -23,7 +24,7 @@ import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 from redis.sentinel import MasterNotFoundError, Sentinel
-from write_ledger import Errors, Write, gaps, gather, missing
+from write_ledger import Errors, Write, gaps, gather, key_of, missing
 
 # A host that is paused or cut off answers nothing: this is how long an attempt waits for it. A switchover holds writes
 # for longer, and then an attempt that gives up in time finds the new primary sooner.
@@ -107,13 +108,17 @@ class Load:
         client.connection_pool.disconnect()
         self._stop.wait(random.uniform(*RETRY_AFTER))
 
+    def numbers(self, _writer):
+        """Return the numbers of the keys that a writer tries, without an end."""
+        return itertools.count(1)
+
     def _write(self, writer):
-        client, n = self.client(), 0
+        client, numbers = self.client(), self.numbers(writer)
         while not self._stop.is_set():
-            n += 1
+            n = next(numbers)
             sent = time.monotonic()
             try:
-                client.set(f"load:{self.run}:{writer}:{n}", n)
+                client.set(key_of(self.run, writer, n), n)
             except Exception as error:  # whatever it is, an application would see it
                 self._failed(error, client)
                 continue

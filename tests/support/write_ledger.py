@@ -18,7 +18,11 @@ class Write:
     at: float
 
     def key(self, run):
-        return f"load:{run}:{self.writer}:{self.n}"
+        return key_of(run, self.writer, self.n)
+
+
+def key_of(run, writer, n):
+    return f"load:{run}:{writer}:{n}"
 
 
 def gaps(times, began, ended):
