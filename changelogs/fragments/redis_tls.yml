@@ -45,3 +45,8 @@ fixed:
   - A run warns when the CA on the controller ends within 90 days, and when clients on Python 3.13 refuse what it signs.
   - Programs of the toolkit on hosts with Python 3.13 take each CA that the servers take.
   - Hosts with names of more than 49 characters get certificates for their programs and applications.
+  - >-
+    Backups and the programs of the cache took a certificate of any CA that their machine trusts for that of their server, and gave their password
+    to who showed it. They trust the CAs of the deployment alone, and so does the doctor where it asks Citus as an application does.
+  - A move to another CA with a ``--limit`` that leaves out peers is refused, for Redis and Citus; links failed at their next connection.
+  - A run warns of a certificate in ``issued/`` that has the name of no host, and of ``redis_tls_clients`` without TLS.

@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventor
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
@@ -37,6 +38,8 @@ class ActionModule(InventoryCheck):
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
             more, risks = host_checks.of_citus(claims, observed, nodes)
             more += [text for node in nodes for text in self._wrong(node)]
+            whys = map(self._certificate_due, claims)
+            more += certificates.moved_in_part("citus_ca_dir", [*whys], sorted(self.left_out() & {*claims}))
             if not boolean(self._task.args.get("upgrading", False)):
                 more += [text for node in nodes for text in self._version(node, options)]
             errors, warnings = [*errors, *more], [*warnings, *risks]
@@ -77,6 +80,11 @@ class ActionModule(InventoryCheck):
                 f"{label_of(node, 'citus_version')}: is {version}, and {node.name} has {other}; "
                 "playbooks/citus_upgrade.yml brings all nodes to another version, or write the one that is there"
             )
+
+    def _certificate_due(self, name):
+        """Return why a host has reported that it is due a certificate, '' where it has not."""
+        reported = self.vars["hostvars"].raw_get(name).get(self._register()) or {}
+        return (reported.get("node") or {}).get("tls", {}).get("why", "")
 
     def _facts(self, node):
         return host_checks.facts_of(self.vars["hostvars"], node.name, self._register(), "node")

@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
@@ -72,7 +73,8 @@ class ActionModule(InventoryCheck):
             errors, warnings = [*errors, *more], [*warnings, *risks]
             self._clusters, wrong, risks = redis_clusters.differing(staying["deployments"], self._observed())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
-            errors, warnings = [*errors, *wrong], [*warnings, *risks, *steps]
+            in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
+            errors, warnings = [*errors, *wrong, *in_part], [*warnings, *risks, *steps]
         return (
             errors,
             warnings,

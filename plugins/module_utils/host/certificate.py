@@ -74,7 +74,10 @@ def _why_another(tls):
     if tls.get("issued"):
         if not _belongs(tls["certificate"], tls["key"], _stamps(tls)):
             return OTHER_KEY
-        return "" if _read(tls["certificate"]) == tls["certificate_content"] else "another one lies on the controller"
+        if _read(tls["certificate"]) == tls["certificate_content"]:
+            return ""
+        stays = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
+        return "another one lies on the controller" if stays else OTHER_CA
     return _judged(tls, tls, tls["names"])
 
 

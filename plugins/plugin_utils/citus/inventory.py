@@ -222,6 +222,7 @@ def _risks(nodes):
         if path:
             yield text + "what takes a machine takes its backups along", []
     for folder in {node.authority for node in nodes}:
-        yield from ((text, []) for text in certificates.risks(folder, "citus_ca_dir"))
+        unused = issued.unused(folder, [node.name for node in nodes], "citus")
+        yield from ((text, []) for text in [*certificates.risks(folder, "citus_ca_dir"), *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
         yield "citus_clients: is empty, so no application reaches the database; write the networks it connects from", []

@@ -8,6 +8,8 @@ import ipaddress
 import pathlib
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
+
 # So long before a CA ends, runs tell of it.
 DAYS_BEFORE = 90
 
@@ -72,6 +74,18 @@ def risks(folder, variable):
     if authority and not _has_key_usage(path):
         why = "does not say what its key is for, and clients on Python 3.13 refuse what it has signed"
         yield f"{variable}: {path} {why}; move to another CA, which has keyUsage: keyCertSign, cRLSign"
+
+
+def moved_in_part(variable, whys, left_out):
+    """Yield what is wrong where servers get certificates of another CA, and hosts that they speak to are `left_out`.
+
+    `whys` are why those in the run are due one. Links that stand would go on, and fail at their next connection.
+    """
+    if OTHER_CA in whys and left_out:
+        yield (
+            f"{variable}: this run moves to another CA, and --limit leaves out {', '.join(left_out)}, which may not "
+            "trust that; run it for them too"
+        )
 
 
 def _has_key_usage(path):

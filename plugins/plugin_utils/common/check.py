@@ -27,6 +27,12 @@ class InventoryCheck(ActionBase):
         """Return what tells the machine of a host from another."""
         return hostvars.machine(self.vars, name)
 
+    def left_out(self):
+        """Return the hosts that --limit keeps out of this play; site.yml goes on without some that it has observed."""
+        others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
+        limited = others if self.vars.get("ansible_limit") else ()
+        return {name for name in limited if "__observed" not in self.vars["hostvars"].raw_get(name)}
+
 
 def failed(errors):
     """Return the result of a check that found errors."""

@@ -53,6 +53,17 @@ def problems(folder, host, address, role, passphrase="", is_shown=False):
         yield f"{role}_ca_dir: {paths[0]} {text}"
 
 
+def unused(folder, hosts, role):
+    """Yield that certificates are in nobody's name while some of `hosts`, which are of this CA, have none."""
+    names = {path.stem for path in pathlib.Path(folder, FOLDER).glob("*.crt")}
+    strays, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
+    if strays and without:
+        yield (
+            f"{role}_ca_dir: no host is called as {', '.join(f'{name}.crt' for name in strays)} in {folder}/{FOLDER}; "
+            f"what is meant for {' or '.join(without)} has that name, as {without[0]}.crt"
+        )
+
+
 def _path(folder, host, kind):
     return pathlib.Path(folder, FOLDER, f"{host}.{kind}")
 

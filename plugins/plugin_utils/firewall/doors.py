@@ -59,6 +59,12 @@ def check(hosts, options):
     machines = by_machine(hosts)
     found = [text for host in hosts for text in variables.problems(host, options, home="group_vars/all")]
     found += [text for host in hosts for text in _no_networks(host, options)]
+    found += [
+        f"{port['variable']}: is {port['port']} for {host.name}, and ports end at {HIGHEST}; write one that is free"
+        for host in hosts
+        for port in _guarded(host, options)
+        if port["port"] > HIGHEST and not port.get("spare")
+    ]
     if any(_guarded(host, options) for host in hosts):
         found += _written_in_two_ways(machines)
     found += [

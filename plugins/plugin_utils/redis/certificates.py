@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names, label_of
 
 # A run makes a new certificate where the present one ends within so many days.
 DAYS_LEFT = 30
@@ -46,10 +46,29 @@ def problems(instance):
 
 
 def risks(hosts):
-    """Yield (refuse, sentence, names) of CAs that end soon."""
+    """Yield (refuse, sentence, names) of CAs that end soon, and of certificates that nobody gets or is asked for."""
+    by_folder: dict = {}
     for host in hosts:
-        for text in certificates.risks(host.authority, "redis_ca_dir") if host.tls() != "off" else ():
-            yield False, text, [host.name]
+        if host.tls() != "off":
+            by_folder.setdefault(host.authority, []).append(host.name)
+        elif host.shown_by_clients() != "password":
+            why = "no client is asked for a certificate while redis_tls is off; write redis_tls: required"
+            yield False, f"{label_of(host, 'redis_tls_clients')}: {why}, or leave this out", [host.name]
+    for folder, names in by_folder.items():
+        for text in [*certificates.risks(folder, "redis_ca_dir"), *issued.unused(folder, names, "redis")]:
+            yield False, text, names
+
+
+def moved_in_part(declared, observed, left_out):
+    """Yield what is wrong where deployments change their CA, and hosts of them are `left_out` of the run.
+
+    `observed` is {host: what it has reported}.
+    """
+    for deployment in declared.values():
+        hosts = dict.fromkeys(each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]])
+        whys = [why for host in hosts for why in _whys(observed.get(host) or {})]
+        if deployment["tls"] != "off":
+            yield from certificates.moved_in_part("redis_ca_dir", whys, [host for host in hosts if host in left_out])
 
 
 def client(deployment, name=trust.CLIENT):

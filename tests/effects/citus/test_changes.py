@@ -164,8 +164,10 @@ def test_another_ca_takes_over_and_gives_back_while_the_application_writes(
     both.write_text(application.file("/srv/app/citus-ca.crt").content_string, encoding="utf-8")
     before = issuers(cluster)
     with citus_load.Load({**coordinator.place(), "sslrootcert": str(both)}) as load:
+        in_part = playbook.run({"citus_ca_dir": str(another)}, ["--limit", "!worker1"], fails=True)
+        assert "--limit leaves out worker1" in " ".join(in_part.output.split()) and issuers(cluster) == before
         run = playbook.run({"citus_ca_dir": str(another)})
-        why = "another one lies on the controller"
+        why = "its certificate is of another CA"
         assert run.steps("worker1")[-2:] == [f"take a certificate of the CA: {why}", f"reload {NAME}"]
         assert len(issuers(cluster)) == 1 and issuers(cluster) != before and states.health(coordinator, len(cluster))
         playbook.run({"citus_ca_dir": str(back)})

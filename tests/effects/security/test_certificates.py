@@ -132,6 +132,18 @@ def test_another_ca_takes_over_and_gives_back_while_clients_come(everyone, playb
     assert stays.client_id() == connected and server.direct().ping()
 
 
+def test_no_server_moves_to_another_ca_without_its_peers(everyone, playbook, tmp_path):
+    """The link that stands would go on, and the replica would refuse its primary at the next connection."""
+    primary, replica = everyone["feed1"], everyone["feed2"]
+    ours, had = Path(primary.vars["redis_ca_dir"]), shown(primary)
+    another = made(tmp_path / "another", primary.vars["redis_ca_passphrase"], ours / "ca.crt")
+    run = playbook.run({"redis_ca_dir": str(another)}, ["--limit", "feed1"], fails=True)
+    assert "--limit leaves out feed2" in " ".join(run.output.split()) and run.changed == 0, run.output
+    assert shown(primary) == had and replica.direct().client_kill_filter(_type="master") == 1
+    wait_for(lambda: replica.direct().info("replication")["master_link_status"] == "up")
+    playbook.settled = True
+
+
 def test_a_damaged_file_of_a_ca_is_told_before_a_host_is_touched(everyone, playbook, tmp_path):
     ours = everyone["feed1"].vars["redis_ca_dir"]
     damaged = shutil.copytree(ours, tmp_path / "damaged")

@@ -57,6 +57,14 @@ def test_a_machine_has_the_doors_of_its_guarded_hosts():
     assert [each["is_owner"] for each in found.values()] == [False, True, False]
 
 
+def test_a_port_that_there_is_not_is_refused_where_a_server_is_to_have_it():
+    spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
+    assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
+    assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
+        "redis_port: is 65536 for a, and ports end at 65535; write one that is free"
+    ]
+
+
 def test_a_port_has_one_door_for_all_who_reach_it():
     """The exporter of a machine is that of each of its hosts; a port where nobody may be is left to who has it."""
     exporter, beside = {"variable": "monitoring_node_port", "port": 9100}, {"variable": "redis_tls_port", "spare": True}

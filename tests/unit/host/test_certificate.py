@@ -107,7 +107,8 @@ def test_one_of_an_authority_that_is_trusted_no_more_is_told_apart(node):
     assert why(node(issuer=OTHER_CA, days=-1)) == host_certificate.LEFT
     issued = {**node(issuer=OTHER_CA), "issued": True, "certificate_content": "another"}
     assert why(issued) == host_certificate.LEFT
-    assert why({**issued, "ca_content": CA[1] + OTHER_CA[1]}) == "another one lies on the controller"
+    assert why({**issued, "ca_content": CA[1] + OTHER_CA[1]}) == host_certificate.OTHER_CA
+    assert why({**node(), "issued": True, "certificate_content": "another"}) == "another one lies on the controller"
 
 
 def test_one_of_an_authority_that_is_on_its_way_out_is_due(node, tmp_path):

@@ -1,6 +1,7 @@
 """Certificates of Redis that the operator has from somebody else."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATED
 from ansible_collections.cistern.core.plugins.plugin_utils.common import issued
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, inventory, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
@@ -37,6 +38,37 @@ def test_the_one_of_its_host_is_what_a_server_is_to_have(folder, wrong):
     for host, expected in {"redis1": (True, text), "redis2": (False, "")}.items():
         found = certificates.of_server({"dir": str(folder), "host": host}, "cache", "redis", [])
         assert (found["issued"], found["certificate_content"]) == expected
+
+
+def warnings(folder, **values):
+    instance = Instance("redis1", ("192.0.2.1", 22), values, {}, {}, {}, authority=str(folder))
+    return " ".join(text for refuse, text, _names in certificates.risks([instance]) if not refuse)
+
+
+def test_one_in_the_name_of_no_host_is_told_while_a_host_has_none(folder):
+    assert "no host" not in warnings(folder, redis_tls="both")
+    certificate(folder, "ca", host="redis1.example.org")
+    assert "no host is called as redis1.example.org.crt" in warnings(folder, redis_tls="both")
+    # another inventory may have its own there
+    certificate(folder, "ca")
+    assert "no host" not in warnings(folder, redis_tls="both")
+
+
+@pytest.mark.parametrize(
+    "tls, clients, warned", [("off", "both", True), ("off", "password", False), ("required", "both", False)]
+)
+def test_certificates_of_clients_are_nothing_without_tls(folder, tls, clients, warned):
+    assert ("no client is asked" in warnings(folder, redis_tls=tls, redis_tls_clients=clients)) == warned
+
+
+@pytest.mark.parametrize(
+    "why, left_out, refused",
+    [(OTHER_CA, "b", True), (OTHER_CA, "s", True), (OTHER_CA, "elsewhere", False), (ROTATED, "b", False)],
+)
+def test_a_deployment_moves_to_another_ca_with_all_of_its_hosts(why, left_out, refused):
+    declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
+    found = certificates.moved_in_part(declared, {"a": {"instance": {"certificate": why}}}, {left_out})
+    assert [f"--limit leaves out {left_out}," in text for text in found] == [True] * refused
 
 
 def test_a_ca_between_stands_below_it(folder, wrong):
