@@ -17,6 +17,19 @@ from write_ledger import gaps, key_of
 SLOTS = 16384
 
 
+class Client(RedisCluster):
+    """One that knows the commands from the first of its process.
+
+    Each would ask for them, and reading that answer holds up all other threads, as if their servers were silent.
+    """
+
+    _commands = None
+
+    def command(self, **options):
+        Client._commands = Client._commands or super().command(**options)
+        return dict(Client._commands)
+
+
 class ClusterLoad(Load):
     """Writers and a reader on a cluster, whose `nodes` are (address, port); each client begins at another one.
 
@@ -31,7 +44,7 @@ class ClusterLoad(Load):
     def client(self, patience=PATIENCE):
         """Return a client of its own; what it does not repeat by itself is an attempt that is counted."""
         some = random.sample(self.nodes, len(self.nodes))
-        return RedisCluster(
+        return Client(
             startup_nodes=[ClusterNode(*each) for each in some],
             username=self.user,
             password=self.password,
@@ -40,6 +53,7 @@ class ClusterLoad(Load):
             socket_connect_timeout=patience,
             retry=Retry(NoBackoff(), 0),
             protocol=2,
+            driver_info=None,
             **self.encrypted,
         )
 

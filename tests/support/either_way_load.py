@@ -47,7 +47,7 @@ class _Client:
         return functools.partial(self._request, method)
 
     def _request(self, method, *args, **options):
-        ways = self._load.ways
+        ways, errors = self._load.ways, []
         if self._connected and self._by is not ways:
             self._leave()
         for way in [None, *ways] if self._connected else ways:
@@ -55,14 +55,15 @@ class _Client:
                 client = self._connected if way is None else way.client(self._patience)
                 answer = getattr(client, method)(*args, **options)
             except (redis.RedisError, RedisClusterException, OSError) as error:
-                failed = error
+                errors.append(error)
                 self._leave()
                 continue
             self._connected, self._by = client, ways
             if not self._keeps:
                 self._leave()
             return answer
-        raise failed
+        print(f"    {time.strftime('%H:%M:%S')} {method} failed:", *errors, sep="\n      ", flush=True)
+        raise errors[-1]
 
     def _leave(self):
         if self._connected:

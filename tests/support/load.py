@@ -91,6 +91,8 @@ class Load:
             "socket_connect_timeout": patience,
             "retry": Retry(NoBackoff(), 0),
             "protocol": 2,
+            # it would look for its version on the disk, for each connection
+            "driver_info": None,
             **self.encrypted,
         }
         own = {**options, "username": self.user, "password": self.password, "decode_responses": True}
