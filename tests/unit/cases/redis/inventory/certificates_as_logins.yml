@@ -19,3 +19,5 @@ errors:
   - "redis_users: 'cart' has a password of 9 characters; write at least 16 [b]"
   - 'redis_tls_clients: certificates are logins from Redis 8.6 on, and the server is 7.0.15; write both [b]'
   - "redis_users: 'cart' has no password; write one into the vault, or state: absent [d, e]"
+warnings:
+  - 'redis_tls_clients: no client is asked for a certificate while redis_tls is off; write redis_tls: required, or leave this out [e]'
