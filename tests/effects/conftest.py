@@ -29,7 +29,7 @@ PARTS = {
 MORE = tempfile.TemporaryDirectory(prefix="cistern-more-")
 # For each connection by TLS, redis-py reads the file with all CAs of this machine: 70 ms in which a client of the tests
 # asks nothing. Who needs one of them finds it in their folder.
-os.environ["SSL_CERT_FILE"] = os.devnull
+os.environ["SSL_CERT_FILE"] = ""
 
 
 class Run:
