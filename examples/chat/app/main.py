@@ -30,7 +30,11 @@ async def lifespan(app):
     app.state.chat = chat = Chat(cache, database, Presence(server), Live(database, server, cache.stats))
     await database.pool.open()
     await server.look()
-    steps = [(server.look, PROBE), (chat.live.listen, PROBE), (chat.warm, min(server.policy.ttls) / 2)]
+    steps = [
+        (server.look, server.pause),
+        (chat.live.listen, lambda: PROBE),
+        (chat.warm, lambda: min(server.policy.ttls) / 2),
+    ]
     tasks = [asyncio.create_task(_repeat(*step)) for step in steps]
     yield
     for task in tasks:
@@ -38,13 +42,13 @@ async def lifespan(app):
     await database.pool.close()
 
 
-async def _repeat(step, seconds):
+async def _repeat(step, pause):
     while True:
         try:
             await step()
         except Exception as error:  # the next time it may go well
             log.warning("%s: %s", step.__qualname__, type(error).__name__)
-        await asyncio.sleep(seconds)
+        await asyncio.sleep(pause())
 
 
 app = FastAPI(title="Chat", lifespan=lifespan, max_body_size=64 * 1024)

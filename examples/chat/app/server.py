@@ -76,6 +76,13 @@ class Server:
                     self.away = ""
                     log.info("cache: in use, primary %s", ", ".join(self.info))
 
+    def pause(self):
+        """Return the seconds until the next look: fewer while a server is missed, and no more than one has to wait."""
+        if not self.client or not self.away:
+            return PROBE
+        left = self._settled - time.monotonic()
+        return min(left, PROBE) if left > 0 else PROBE / 5
+
     async def _met(self, connection):
         """While the cache is in use, a new connection has to lead to a server that was looked at."""
         await connection.on_connect()
