@@ -42,3 +42,6 @@ fixed:
     ``redis_rotate.yml`` accepts the old passwords for all of ``redis_rotate_seconds`` unless every application was restarted, also works with
     ``redis_default_user: off`` and with Sentinels of Redis 6.0, and can be killed at its end, too.
   - A run takes away another password that ``default`` has beside ``redis_password``, as a rotation leaves one that was stopped and taken back.
+  - >-
+    On a machine without a manager of the network, such as a container, servers could start at boot before the rules of the firewall were
+    loaded. And a new version of the toolkit opened the ports for a moment, as it restarted their unit.

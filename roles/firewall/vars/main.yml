@@ -47,8 +47,9 @@ __firewall_units_args:
   files: "{{ __firewall_files if __firewall_doors else __firewall_left_files }}"
   units:
     - name: "{{ __firewall_unit }}"
-      files: ["{{ __firewall_program }}", "/etc/systemd/system/{{ __firewall_unit }}"]
-      reloads: ["{{ __firewall_rules }}"]
+      # it is restarted for nothing: between its stop and its start all ports are open
+      files: []
+      reloads: ["{{ __firewall_rules }}", "{{ __firewall_program }}", "/etc/systemd/system/{{ __firewall_unit }}"]
       intact: [python3, "{{ __firewall_program }}", intact]
       absent: "{{ __firewall_doors == [] }}"
   checks: "{{ __firewall_checks if __firewall_doors else [] }}"

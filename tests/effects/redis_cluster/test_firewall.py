@@ -77,8 +77,12 @@ def test_rules_outlive_a_reboot_and_the_reload_of_others(node, stranger):
         faults.inside(node, f"systemctl {verb} nftables")
     assert "theirs" in faults.inside(node, "nft list tables")
     assert reaches(stranger, node) == [False, False]
+    # else they are there first by luck
+    slow = "/etc/systemd/system/cistern-firewall.service.d"
+    faults.inside(node, f"mkdir {slow} && printf '[Service]\\nExecStartPre=/bin/sleep 1\\n' > {slow}/slow.conf")
     faults.reboot(node)
-    wait_for(lambda: faults.inside(node, "systemctl is-active cistern-firewall || true") == "active", 60)
+    wait_for(lambda: began(node, "cistern-firewall", "ActiveEnter") and began(node, node.unit, "InactiveExit"), 60)
+    faults.inside(node, f"rm -r {slow} && systemctl daemon-reload")
     assert began(node, "cistern-firewall", "ActiveEnter") < began(node, node.unit, "InactiveExit")
     assert reaches(stranger, node) == [False, False]
     faults.inside(node, "systemctl stop nftables && systemctl start cistern-firewall")
