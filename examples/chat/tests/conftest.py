@@ -93,9 +93,11 @@ class Caches:
             wait(lambda at=sentinel.client: knows_all(at.sentinel_master("cache")), "the Sentinels")
 
     def whole(self):
-        """Whether the others follow the primary; a test before may have made the Sentinels choose another."""
+        """Whether the others follow the primary; a test before may have made the Sentinels doubt or replace it."""
+        seen = [sentinel.client.sentinel_master("cache") for sentinel in self.sentinels]
+        agreed = len({each["ip"] for each in seen}) == 1 and all(each["flags"] == "master" for each in seen)
         state = self.primary().client.info("replication")
-        return state["role"] == "master" and state["connected_slaves"] == 2
+        return agreed and state["role"] == "master" and state["connected_slaves"] == 2
 
     def primary(self):
         """Return the server that the Sentinels take for the primary."""
