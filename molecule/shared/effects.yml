@@ -11,13 +11,10 @@
           - --verbose
           - --durations=15
           - -m
-          - "{{ '' if lookup('env', 'THOROUGH') else 'not thorough' }}"
+          - "{{ 'smoke' if lookup('env', 'CISTERN_TEST_SMOKE') else '' }}"
           - --ansible-inventory={{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml
           - tests/effects/{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-      # takes minutes: a sign of life every 5 seconds
-      async: 3600
-      poll: 5
       register: __effects
       changed_when: true
 

@@ -8,12 +8,14 @@ import os
 import re
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import faults
 import instances
 import plays
 import pytest
+from messages import messages_in
 
 # What makes the hosts of a scenario what its inventory says; all of site.yml takes twice the controller's time for it,
 # and is what molecule converges and asks in the end.
@@ -38,6 +40,7 @@ class Run:
     def __init__(self, code, output):
         self.code = code
         self.output = output
+        self.messages = messages_in(output)
         self.changed = sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def steps(self, name):
@@ -80,20 +83,18 @@ class Playbook:
         """Return what a run would do."""
         return self.run(more, ["--check", "--diff", *options], name=name)
 
-    def killed(self, more, task, after, name=None):
-        """Start a run and kill it so many seconds after it has begun this task."""
-        process = self.start(more, name=name)
-        told = []
-        for line in process.stdout:
-            told.append(line)
-            if re.match(rf"TASK \[.*{re.escape(task)}", line):
-                time.sleep(after)
-                assert process.poll() is None, f"the run had ended within {after} s"
-                faults.kill_run(process)
-                process.communicate()
-                return
-        process.wait()
-        raise AssertionError(f"the run did not come to {task}:\n{''.join(told)}")
+    def kill_when(self, condition, more=None, options=(), name=None):
+        """Start a run and kill it as soon as `condition()` is true. Fail if the run finishes first."""
+        process = self.start(more, options, name)
+        with ThreadPoolExecutor() as pool:
+            finished = pool.submit(process.communicate, timeout=300)
+            try:
+                while not condition():
+                    assert not finished.done(), f"the run finished before it could be killed:\n{finished.result()[0]}"
+                    time.sleep(0.05)
+            finally:
+                if not finished.done():
+                    faults.kill_run(process)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -1,0 +1,60 @@
+"""Match errors, warnings and steps by code and values, independently of their wording."""
+
+import contextlib
+import re
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, code_of, text_of
+
+
+class Message:
+    """Compares equal to a string or exception that starts with `code` and contains all `values`.
+
+    Values are data: hosts, variables, paths, numbers. They match whole words in any order. The items of a nested
+    list must appear in order, for example ["hz", 10, 20] for an old and a new value.
+    """
+
+    def __init__(self, code, *values):
+        assert CODE.fullmatch(f"[{code}]"), f"{code!r} is not a message code"
+        self.code, self.values = code, values
+
+    def __eq__(self, other):
+        text = " ".join(text_of(other).split())
+        return code_of(other) == self.code and all(re.search(_pattern(value), text) for value in self.values)
+
+    def __repr__(self):
+        return f"Message({', '.join(map(repr, [self.code, *self.values]))})"
+
+
+def _pattern(value):
+    if isinstance(value, (list, tuple)):
+        return ".*".join(map(_pattern, value))
+    text = " ".join(str(value).split())
+    assert text, "an empty value would match every message"
+    return (r"(?<!\w)" if text[0].isalnum() else "") + re.escape(text) + (r"(?!\w)" if text[-1].isalnum() else "")
+
+
+def expected(entries):
+    """Return a Message for each entry of a case file. An entry is CODE or [CODE, value, ...]."""
+    return [Message(entry) if isinstance(entry, str) else Message(*entry) for entry in entries or []]
+
+
+def messages_in(output):
+    """Return the coded messages in program output. Each ends at the next code or blank line."""
+    text = str(output)
+    starts = [match.start() for match in CODE.finditer(text)]
+    return [" ".join(text[start:end].split("\n\n")[0].split()) for start, end in zip(starts, [*starts[1:], None])]
+
+
+def codes_in(output):
+    """Return the codes in a string, an exception or a list of messages, in order."""
+    return CODE.findall(str(output))
+
+
+@contextlib.contextmanager
+def raises(exception, code, *values):
+    """Like pytest.raises, and require a message with this code and these values."""
+    with pytest.raises(exception) as caught:
+        yield caught
+    wanted = Message(code, *values)
+    assert wanted in [caught.value, *messages_in(caught.value)], f"{wanted} is not in: {caught.value}"
