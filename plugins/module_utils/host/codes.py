@@ -23,8 +23,13 @@ def text_of(message):
 
 def with_context(context, message):
     """Return "[CODE] context: text". Use it to add a host, variable or location and keep the code first."""
+    return with_prefix(f"{context}:", message)
+
+
+def with_prefix(words, message):
+    """Return "[CODE] words text", for a message that completes a phrase."""
     code = code_of(message)
-    return f"[{code}] {context}: {text_of(message)}" if code else f"{context}: {message}"
+    return f"[{code}] {words} {text_of(message)}" if code else f"{words} {message}"
 
 
 def with_default(prefix, error):

@@ -9,6 +9,7 @@ import pathlib
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 
 # So long before a CA ends, runs tell of it.
 DAYS_BEFORE = 90
@@ -45,23 +46,26 @@ def problems(folder, variable, passphrase=""):
     """
     own, key = pathlib.Path(folder, "ca.crt"), pathlib.Path(folder, "ca.key")
     if pathlib.Path(folder).is_file():
-        yield f"{variable}: {folder} is a file; write the folder that it is in"
+        yield f"[TLS_CA_DIR_IS_FILE] {variable}: {folder} is a file; write the folder that it is in"
     for path in misnamed([*pathlib.Path(folder).glob("ca.*"), *pathlib.Path(folder).glob("trusted/*")]):
-        yield f"{variable}: {path} is not read by this name; call it {path.stem}.crt"
+        yield f"[TLS_FILE_MISNAMED] {variable}: {path} is not read by this name; call it {path.stem}.crt"
     there = [path for path in [own, *_beside(folder)] if path.exists()]
     wrong = [path for path in there if not is_whole(path)]
     for path in wrong:
-        yield f"{variable}: {path} is damaged, or no certificate in PEM; put that file there again"
+        yield f"[TLS_CA_UNREADABLE] {variable}: {path} is damaged, or no certificate in PEM; put that file there again"
     for path in there:
         if path not in wrong and has_key(path):
-            yield f"{variable}: {path} has a private key, which every host would get to read; take that out of it"
+            yield (
+                f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} has a private key, which every host would get to read; "
+                "take that out of it"
+            )
     if own not in wrong and own.exists():
         text = _cannot_sign(text_of(own), "".join(text_of(path) for path in there if path not in wrong))
         if text:
-            yield f"{variable}: {own} {text}"
+            yield with_prefix(f"{variable}: {own}", text)
         text = _wrong_key(own, key, str(passphrase), variable.replace("_dir", "_passphrase")) if key.exists() else ""
         if text:
-            yield f"{variable}: {key} {text}"
+            yield with_prefix(f"{variable}: {key}", text)
 
 
 def risks(folder, variable):
@@ -70,10 +74,16 @@ def risks(folder, variable):
     authority = _first_of(text_of(path)) if path.exists() and is_whole(path) else None
     ends = authority and _seconds(authority["notAfter"])
     if ends and 0 < ends - time.time() < DAYS_BEFORE * 24 * 3600:
-        yield f"{variable}: {path} ends on {_day(ends)}, and what it has signed with it; move to another CA before"
+        yield (
+            f"[TLS_CA_EXPIRING] {variable}: {path} ends on {_day(ends)}, and what it has signed with it; "
+            "move to another CA before"
+        )
     if authority and not _has_key_usage(path):
         why = "does not say what its key is for, and clients on Python 3.13 refuse what it has signed"
-        yield f"{variable}: {path} {why}; move to another CA, which has keyUsage: keyCertSign, cRLSign"
+        yield (
+            f"[TLS_CA_NO_KEY_USAGE] {variable}: {path} {why}; move to another CA, which has keyUsage: keyCertSign, "
+            "cRLSign"
+        )
 
 
 def moved_in_part(variable, whys, left_out):
@@ -83,7 +93,8 @@ def moved_in_part(variable, whys, left_out):
     """
     if OTHER_CA in whys and left_out:
         yield (
-            f"{variable}: this run moves to another CA, and --limit leaves out {', '.join(left_out)}, which may not "
+            f"[TLS_CA_CHANGE_PARTIAL] {variable}: this run moves to another CA, "
+            f"and --limit leaves out {', '.join(left_out)}, which may not "
             "trust that; run it for them too"
         )
 
@@ -155,19 +166,22 @@ def _cannot_sign(own, trusted):
     """Return why nobody takes what a CA signs, '' where they do."""
     authority = _first_of(own)
     if not authority:
-        return "may sign no others (CA:TRUE and keyCertSign); put the certificate of a CA there"
+        return "[TLS_CA_CANNOT_SIGN] may sign no others (CA:TRUE and keyCertSign); put the certificate of a CA there"
     begins, ends = (_seconds(authority[name]) for name in ("notBefore", "notAfter"))
     if ends < time.time():
-        return f"ended on {_day(ends)}; put another CA there, and this one into trusted/"
+        return f"[TLS_CA_EXPIRED] ended on {_day(ends)}; put another CA there, and this one into trusted/"
     if begins > time.time():
-        return f"is not valid before {_day(begins)}; put one there that is"
+        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_day(begins)}; put one there that is"
     # who verifies goes up to one that has signed itself
     above = {each["subject"]: each for each in _authorities(trusted)}
     while authority["issuer"] != authority["subject"]:
         name = ", ".join(value for part in authority["issuer"] for _key, value in part)
         authority = above.pop(authority["issuer"], None)
         if not authority:
-            return f"is of a CA above it, {name}, whose certificate is needed as well; write that below it"
+            return (
+                f"[TLS_CA_CHAIN_INCOMPLETE] is of a CA above it, {name}, whose certificate is needed as well; "
+                "write that below it"
+            )
     return ""
 
 
@@ -184,10 +198,15 @@ def _wrong_key(certificate, key, passphrase, variable):
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password=lambda: passphrase)
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
-            return "is not the key of ca.crt beside it; put the two there that belong together"
+            return "[TLS_CA_KEY_MISMATCH] is not the key of ca.crt beside it; put the two there that belong together"
         if b"ENCRYPTED" not in key.read_bytes():
-            return f"is damaged, or no key in PEM; put that file there again, encrypted by {variable} or not at all"
-        return f"is not opened by {variable}; write its passphrase there" if passphrase else ""
+            return (
+                "[TLS_CA_KEY_UNREADABLE] is damaged, or no key in PEM; put that file there again, "
+                f"encrypted by {variable} or not at all"
+            )
+        return (
+            f"[TLS_CA_WRONG_PASSPHRASE] is not opened by {variable}; write its passphrase there" if passphrase else ""
+        )
     except OSError:
         return ""
     return ""

@@ -37,5 +37,5 @@ class InventoryCheck(ActionBase):
 def failed(errors):
     """Return the result of a check that found errors."""
     count = f"{len(errors)} error{'s' if len(errors) > 1 else ''}"
-    lines = [f"The inventory has {count}. No host was touched.", *[f"- {text}" for text in errors]]
+    lines = [f"[INVENTORY_INVALID] The inventory has {count}. No host was touched.", *[f"- {text}" for text in errors]]
     return {"failed": True, "msg": "\n".join(lines)}

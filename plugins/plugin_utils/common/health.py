@@ -4,6 +4,8 @@ A host's `registers` are the results of modules by the name that the roles give 
 counts, else what was observed before: nothing has changed since.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+
 # Registers, and the part of each that has the health; the last that was made comes first.
 INSTANCE = (
     ("__redis_proven", None),
@@ -32,8 +34,8 @@ def sentences(hosts):
     for host, registers in hosts.items():
         found += _of_instance(host, registers.get("redis_deployment"), _last(registers, INSTANCE))
         found += _of_sentinel(host, _last(registers, SENTINEL))
-        found += [f"Citus: {text}" for text in _last(registers, CLUSTER) or []]
-        found += [f"{host}: {text}" for sources in UNITS for text in _last(registers, sources) or []]
+        found += [with_context("Citus", text) for text in _last(registers, CLUSTER) or []]
+        found += [with_context(host, text) for sources in UNITS for text in _last(registers, sources) or []]
     return list(dict.fromkeys(found))
 
 
@@ -41,7 +43,10 @@ def result(found, strict):
     """Return what a task says of these sentences: warnings or, where they are to fail the run, its failure."""
     if not found or not strict:
         return {"health": found, "warnings": found}
-    lines = ["Not everything is whole, and health_strict is set.", *[f"- {text}" for text in found]]
+    lines = [
+        "[HEALTH_CHECK_FAILED] Not everything is whole, and health_strict is set.",
+        *[f"- {text}" for text in found],
+    ]
     return {"failed": True, "health": found, "msg": "\n".join(lines)}
 
 
@@ -54,9 +59,11 @@ def _last(registers, sources):
 def _of_instance(host, deployment, health):
     if not health:
         return []
-    whole = [f"deployment {deployment}: {text}" for text in health["deployment"]]
-    return whole + [f"{host}: {text}" for text in health["instance"]]
+    whole = [with_context(f"deployment {deployment}", text) for text in health["deployment"]]
+    return whole + [with_context(host, text) for text in health["instance"]]
 
 
 def _of_sentinel(host, health):
-    return [f"deployment {name}: {host}: {text}" for name, texts in (health or {}).items() for text in texts]
+    return [
+        with_context(f"deployment {name}: {host}", text) for name, texts in (health or {}).items() for text in texts
+    ]

@@ -32,7 +32,7 @@ def read(action, task_vars, name, role, prefixes, layers):
             # a password may have by chance what begins one
             is_text = "Syntax error" in text and " named " not in text
             hint = "; write !unsafe before a text that is no template" if is_text else ""
-            broken[variable] = f"cannot be evaluated: {text.rstrip('.')}{hint}"
+            broken[variable] = f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}{hint}"
             continue
         wrong = list(misread(values[variable]))
         if wrong:

@@ -8,6 +8,7 @@ import datetime
 import ipaddress
 import pathlib
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 
 FOLDER = "issued"
@@ -40,17 +41,20 @@ def problems(folder, host, address, role, passphrase="", is_shown=False):
     for path in certificates.misnamed(_path(folder, host, kind) for kind in ("pem", "cer", "cert")):
         if path.is_file():
             names = f"call it {paths[0].name}, and its key {paths[1].name}"
-            yield f"{role}_ca_dir: {path} is not read by this name; {names}"
+            yield f"[TLS_FILE_MISNAMED] {role}_ca_dir: {path} is not read by this name; {names}"
             return
     there = [path for path in paths if path.is_file()]
     if of_authority or not there:
         return
     missing = [path for path in paths if path not in there]
     if missing:
-        yield f"{role}_ca_dir: {missing[0]} is missing beside {there[0].name}; put it there, or take both away"
+        yield (
+            f"[TLS_KEY_PAIR_INCOMPLETE] {role}_ca_dir: {missing[0]} is missing beside {there[0].name}; put it there, "
+            "or take both away"
+        )
         return
     for text in _wrong(pathlib.Path(folder, "ca.crt"), paths, address, role, is_shown):
-        yield f"{role}_ca_dir: {paths[0]} {text}"
+        yield with_prefix(f"{role}_ca_dir: {paths[0]}", text)
 
 
 def unused(folder, hosts, role):
@@ -59,7 +63,8 @@ def unused(folder, hosts, role):
     strays, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
     if strays and without:
         yield (
-            f"{role}_ca_dir: no host is called as {', '.join(f'{name}.crt' for name in strays)} in {folder}/{FOLDER}; "
+            f"[TLS_CERT_UNUSED] {role}_ca_dir: no host is called as {', '.join(f'{name}.crt' for name in strays)} in "
+            f"{folder}/{FOLDER}; "
             f"what is meant for {' or '.join(without)} has that name, as {without[0]}.crt"
         )
 
@@ -75,7 +80,7 @@ def _wrong(authorities, pair, address, role, is_shown):
 
     path, key_path = pair
     if not authorities.is_file():
-        yield f"is of a CA that is not there; write its certificate into {authorities}"
+        yield f"[TLS_CA_MISSING] is of a CA that is not there; write its certificate into {authorities}"
         return
     try:
         own, *between = x509.load_pem_x509_certificates(path.read_bytes())
@@ -87,24 +92,40 @@ def _wrong(authorities, pair, address, role, is_shown):
         own = None
     # the first of several is read where another is damaged, which a server does not take
     if not own or not certificates.is_whole(path):
-        yield "or what lies beside it is no certificate, or no key without a passphrase, in PEM; write them anew"
+        yield (
+            "[TLS_CERT_UNREADABLE] or what lies beside it is no certificate, or no key without a passphrase, in PEM; "
+            "write them anew"
+        )
         return
     if key and key.public_key() != own.public_key():
-        yield f"is of another key than {key_path.name}; put the two there that belong together"
+        yield f"[TLS_CERT_KEY_MISMATCH] is of another key than {key_path.name}; put the two there that belong together"
     if certificates.has_key(path):
-        yield f"has a private key, which all on the host may read; leave that to {key_path.name}"
+        yield (
+            f"[TLS_CERT_CONTAINS_KEY] has a private key, which all on the host may read; leave that to {key_path.name}"
+        )
     if own.not_valid_before_utc > datetime.datetime.now(datetime.timezone.utc):
-        yield f"is not valid before {own.not_valid_before_utc:%Y-%m-%d}; put one there that is"
+        yield f"[TLS_CERT_NOT_YET_VALID] is not valid before {own.not_valid_before_utc:%Y-%m-%d}; put one there that is"
     if own.not_valid_after_utc < datetime.datetime.now(datetime.timezone.utc):
-        yield f"ended on {own.not_valid_after_utc:%Y-%m-%d}; put one there that is valid"
+        yield f"[TLS_CERT_EXPIRED] ended on {own.not_valid_after_utc:%Y-%m-%d}; put one there that is valid"
     if not _reaches([own, *between], trusted):
-        yield f"does not lead to {authorities}; put the certificates between them below it, or the right CA there"
+        yield (
+            f"[TLS_CERT_UNTRUSTED] does not lead to {authorities}; put the certificates between them below it, "
+            "or the right CA there"
+        )
     if not _names(own, address):
-        yield f"does not name {address}, where clients connect ({role}_address); have one issued that does"
+        yield (
+            f"[TLS_CERT_NAME_MISMATCH] does not name {address}, where clients connect ({role}_address); "
+            "have one issued that does"
+        )
     if not _is_for(own, "SERVER_AUTH"):
-        yield "is for clients alone, and a server shows it; have one issued for serverAuth, too"
+        yield (
+            "[TLS_CERT_NO_SERVER_AUTH] is for clients alone, and a server shows it; have one issued for serverAuth, too"
+        )
     elif is_shown and not _is_for(own, "CLIENT_AUTH"):
-        yield "is for servers alone, and nodes show it to each other; have one issued for clientAuth, too"
+        yield (
+            "[TLS_CERT_NO_CLIENT_AUTH] is for servers alone, and nodes show it to each other; "
+            "have one issued for clientAuth, too"
+        )
 
 
 def _reaches(chain, trusted):

@@ -22,8 +22,14 @@ def unfit_for_backups(path, data_dir):
     """Yield why backups of the data in one folder cannot lie in another one, as parts of a sentence."""
     hidden = next((each for each in HIDDEN_FOLDERS if within(normal(path), each)), None)
     if hidden:
-        yield f"its programs do not see {hidden}; write a folder elsewhere, such as /srv/backup"
+        yield (
+            f"[BACKUP_PATH_OUTSIDE_SANDBOX] its programs do not see {hidden}; write a folder elsewhere, "
+            "such as /srv/backup"
+        )
     elif within(normal(path), normal(data_dir)):
-        yield f"{path} lies in {data_dir}, the folder of the data that it is to outlive"
+        yield f"[BACKUP_PATH_IN_DATA_DIR] {path} lies in {data_dir}, the folder of the data that it is to outlive"
     if re.search(r"[\s'\"%\\]", path):
-        yield "has a blank, a quote, a backslash or a %, which a unit of systemd reads otherwise"
+        yield (
+            "[BACKUP_PATH_INVALID_CHARACTER] has a blank, a quote, a backslash or a %, "
+            "which a unit of systemd reads otherwise"
+        )

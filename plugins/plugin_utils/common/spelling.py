@@ -4,6 +4,7 @@ import datetime
 import functools
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common.origin import position
 
 # What YAML reads as the number that a person reads too.
@@ -15,18 +16,23 @@ def misread(value):
     if isinstance(value, dict):
         for key, each in value.items():
             if not isinstance(key, str):
-                yield f"the name {key} is no text to YAML, as on, no and 12 are not; write it in quotes"
+                yield (
+                    f"[VAR_YAML_KEY_NOT_STRING] the name {key} is no text to YAML, as on, no and 12 are not; "
+                    "write it in quotes"
+                )
             for text in misread(each):
-                yield f"{key}: {text}"
+                yield with_context(key, text)
     elif isinstance(value, (list, tuple)):
         for each in value:
             yield from misread(each)
     elif isinstance(value, datetime.date):
-        yield f"YAML makes a date of {spelled(value) or value}; write it in quotes"
+        yield f"[VAR_YAML_UNQUOTED_DATE] YAML makes a date of {spelled(value) or value}; write it in quotes"
     elif isinstance(value, (int, float)) and not isinstance(value, bool):
         written = spelled(value)
         if written and not PLAIN.fullmatch(written):
-            yield f"YAML makes {value} of {written}; write '{written}', in quotes, or {value}"
+            yield (
+                f"[VAR_YAML_AMBIGUOUS_NUMBER] YAML makes {value} of {written}; write '{written}', in quotes, or {value}"
+            )
 
 
 def spelled(value):

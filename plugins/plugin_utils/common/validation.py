@@ -9,6 +9,7 @@ import ipaddress
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 SHORTEST_PASSWORD = 16
@@ -34,17 +35,17 @@ def integer(value, default):
 def problems(host, options, home):
     """Yield a sentence for each variable that is unknown, missing or of the wrong type; `home` is where to write it."""
     for name, why in host.broken.items():
-        yield f"{label_of(host, name)}: {why}"
+        yield with_context(label_of(host, name), why)
     for name in host.values:
         if name not in options:
-            yield f"{label_of(host, name)}: there is no such variable{did_you_mean(name, options)}"
+            yield f"[VAR_UNKNOWN] {label_of(host, name)}: there is no such variable{did_you_mean(name, options)}"
     for name, option in options.items():
         if name in host.values and name not in host.broken:
-            problem = _without_secret(name, wrong(host.values[name], option))
+            problem = wrong(host.values[name], option, _is_secret(name))
             if problem:
-                yield f"{label_of(host, name)}: {problem}"
+                yield with_context(label_of(host, name), problem)
         elif option.get("required") and name not in host.broken:
-            yield f"{name}: is missing; write it into {home}"
+            yield f"[VAR_MISSING] {name}: is missing; write it into {home}"
 
 
 def usable(values, options):
@@ -55,26 +56,29 @@ def usable(values, options):
     given = {name: values[name] for name in options if values.get(name) is not None}
     # YAML makes false of a bare `off`
     found = {
-        name: wrong(value, {"type": options[name]["type"]}) and wrong(value, options[name])
+        name: wrong(value, {"type": options[name]["type"]}) and wrong(value, options[name], _is_secret(name))
         for name, value in given.items()
         if not is_off(value, options[name])
     }
-    broken = {name: _without_secret(name, problem) for name, problem in found.items() if problem}
+    broken = {name: problem for name, problem in found.items() if problem}
     return {name: value for name, value in values.items() if name not in broken}, broken
 
 
-def _without_secret(name, problem):
-    """Return what is wrong without a secret, even a wrong one; a receiver may hold some."""
-    return problem.split(", not ")[0] if problem and name.endswith(secrets.VARIABLES) else problem
+def _is_secret(name):
+    """Whether a variable may contain a secret, so that errors must omit its value."""
+    return name.endswith(secrets.VARIABLES)
 
 
 def password(host, name):
     """Yield what is wrong with a password."""
     value = host.values.get(name)
     if isinstance(value, str) and len(value) < SHORTEST_PASSWORD:
-        yield f"{label_of(host, name)}: has {len(value)} characters; write at least {SHORTEST_PASSWORD}"
+        yield (
+            f"[VAR_PASSWORD_TOO_SHORT] {label_of(host, name)}: has {len(value)} characters; "
+            f"write at least {SHORTEST_PASSWORD}"
+        )
     if isinstance(value, str) and re.search(r"[\n\r\0]", value):
-        yield f"{label_of(host, name)}: has a line break; write it on one line"
+        yield f"[VAR_LINE_BREAK] {label_of(host, name)}: has a line break; write it on one line"
 
 
 def certificate_names(host, variable):
@@ -88,7 +92,7 @@ def certificate_names(host, variable):
         except UnicodeError:
             ascii_name = str(name)
         how = f"; write {ascii_name}" if ascii_name != str(name) else ""
-        yield f"{label_of(host, variable)}: {name!r} is no host name and no address{how}"
+        yield f"[VAR_INVALID_ADDRESS] {label_of(host, variable)}: {name!r} is no host name and no address{how}"
 
 
 def _is_name_or_address(text):
@@ -106,13 +110,13 @@ def thresholds(host, variable, known):
     for name, value in values.items() if isinstance(values, dict) else ():
         where = label_of(host, (variable, name), f"{name} in {variable}")
         if name not in known:
-            yield f"{where}: there is no such threshold{did_you_mean(name, known)}"
+            yield f"[VAR_UNKNOWN_KEY] {where}: there is no such threshold{did_you_mean(name, known)}"
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
-            yield f"{where}: must be a number, not {value!r}"
+            yield f"[VAR_WRONG_TYPE] {where}: must be a number, not {value!r}"
         elif re.search(r"share|hit_rate$", name) and not 0 < value < 1:
-            yield f"{where}: must be a share between 0 and 1, such as 0.9, not {value!r}"
+            yield f"[VAR_OUT_OF_RANGE] {where}: must be a share between 0 and 1, such as 0.9, not {value!r}"
         elif value < 0:
-            yield f"{where}: must not be negative, and is {value!r}"
+            yield f"[VAR_OUT_OF_RANGE] {where}: must not be negative, and is {value!r}"
 
 
 def is_off(value, option):
@@ -120,7 +124,7 @@ def is_off(value, option):
     return value is False and "off" in option.get("choices", ())
 
 
-def wrong(value, option):
+def wrong(value, option, is_secret=False):
     """Return what is wrong with the type or the choice of a variable, or None."""
     kind = option["type"]
     fits = TYPES[kind]
@@ -142,30 +146,37 @@ def wrong(value, option):
         }
         # YAML makes a boolean of a bare `yes`, where another word is wanted
         one_of = " or ".join(map(str, option.get("choices", ())))
-        problem = f"must be {one_of or article[kind]}, not {value!r}"
+        problem = f"[VAR_WRONG_TYPE] must be {one_of or article[kind]}"
+        if is_secret:
+            return problem
+        problem += f", not {value!r}"
         is_text = isinstance(value, str) and value.lstrip().startswith(("[", "{"))
         return problem + OF_A_TEXT if kind in ("list", "dict") and is_text else problem
     if kind == "list" and "options" in option:
-        found = [each for each in (_entry(entry, option["options"]) for entry in value) if each]
+        found = [each for each in (_entry(entry, option["options"], is_secret) for entry in value) if each]
         return found[0] if found else None
     if "choices" in option and value not in option["choices"]:
-        return f"must be {' or '.join(option['choices'])}, not '{value}'"
+        return f"[VAR_INVALID_CHOICE] must be {' or '.join(option['choices'])}" + (
+            "" if is_secret else f", not '{value}'"
+        )
     if kind == "dict" and "options" in option:
         for key in value:
             if key not in option["options"]:
-                return f"has no key '{key}'{did_you_mean(key, option['options'])}"
-            problem = wrong(value[key], option["options"][key])
+                return f"[VAR_UNKNOWN_KEY] has no key '{key}'{did_you_mean(key, option['options'])}"
+            problem = wrong(value[key], option["options"][key], is_secret)
             if problem:
-                return f"{key}: {problem}"
+                return with_context(key, problem)
     return None
 
 
-def _entry(entry, options):
+def _entry(entry, options, is_secret):
     """Return what is wrong with one mapping of a list, or None."""
     if not isinstance(entry, dict):
-        return f"must be a list of mappings, not of {entry!r}"
+        return "[VAR_WRONG_TYPE] must be a list of mappings" + ("" if is_secret else f", not of {entry!r}")
     missing = [key for key, option in options.items() if option.get("required") and key not in entry]
-    return f"has an entry without {missing[0]}" if missing else wrong(entry, {"type": "dict", "options": options})
+    if missing:
+        return f"[VAR_MISSING_KEY] has an entry without {missing[0]}"
+    return wrong(entry, {"type": "dict", "options": options}, is_secret)
 
 
 def kind_of(value: object) -> str:
