@@ -1,17 +1,14 @@
-"""Build the packages of the stand-in. Runs on a host that will take them, or on one like it, as root:
+"""Build the stand-in packages for this machine. Requires gcc and apt package lists.
 
-python3 build.py SOURCES OUTPUT [VERSION ...]
+python3 build.py SOURCES OUTPUT POSTGRESQL_MAJOR
 """
 
-import os
 import platform
-import shutil
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-POSTGRESQL = "15"
 # What a release installs: the version of the extension, and that of citus_columnar.
 RELEASES = {"13.0.5": ("13.0-1", "12.2-1"), "13.2.1": ("13.2-1", "13.2-1"), "13.2.2": ("13.2-1", "13.2-1")}
 
@@ -37,17 +34,16 @@ it: no row leaves the coordinator. Its names are those of Citus, so that what is
 """
 
 
-def run(*command, cwd=None, check=True):
-    environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
-    return subprocess.run(command, cwd=cwd, env=environment, check=check, capture_output=True, text=True).stdout
+def run(*command, cwd=None):
+    return subprocess.run(command, cwd=cwd, check=True, capture_output=True, text=True).stdout
 
 
-def headers(work):
+def headers(work, postgresql):
     """The server's headers. Their package wants LLVM, which is hundreds of megabytes and is not needed here."""
-    found = Path(f"/usr/include/postgresql/{POSTGRESQL}/server")
+    found = Path(f"/usr/include/postgresql/{postgresql}/server")
     if found.is_dir():
         return found
-    run("apt-get", "download", "-q", f"postgresql-server-dev-{POSTGRESQL}", cwd=work)
+    run("apt-get", "download", "-q", f"postgresql-server-dev-{postgresql}", cwd=work)
     (package,) = work.glob("postgresql-server-dev-*.deb")
     run("dpkg-deb", "--extract", package, work / "dev")
     return work / "dev" / found.relative_to("/")
@@ -76,12 +72,12 @@ def scripts(sources, name, version):
             yield f"{path.name.removesuffix('.sql')}.sql", "\n".join(part.read_text(encoding="utf-8") for part in parts)
 
 
-def build(sources, include, work, output, version):
+def build(sources, include, work, output, version, postgresql):
     extension, columnar = RELEASES[version]
-    package = f"postgresql-{POSTGRESQL}-citus-{version.rpartition('.')[0]}"
+    package = f"postgresql-{postgresql}-citus-{version.rpartition('.')[0]}"
     root = work / version
-    library = root / f"usr/lib/postgresql/{POSTGRESQL}/lib"
-    share = root / f"usr/share/postgresql/{POSTGRESQL}/extension"
+    library = root / f"usr/lib/postgresql/{postgresql}/lib"
+    share = root / f"usr/share/postgresql/{postgresql}/extension"
     about = root / "usr/share/doc" / package
     for folder in (library, share, about, root / "DEBIAN"):
         folder.mkdir(parents=True)
@@ -96,7 +92,7 @@ def build(sources, include, work, output, version):
         CONTROL.format(
             package=package,
             version=version,
-            postgresql=POSTGRESQL,
+            postgresql=postgresql,
             architecture=run("dpkg", "--print-architecture").strip(),
         ),
         encoding="utf-8",
@@ -104,21 +100,16 @@ def build(sources, include, work, output, version):
     run("dpkg-deb", "--root-owner-group", "--build", root, output)
 
 
-def main(sources, output, versions):
-    os.nice(19)
-    # a source that does not answer, such as the archive that these packages are for, is none of our business
-    run("apt-get", "update", "-q", check=False)
-    if not shutil.which("gcc"):
-        run("apt-get", "install", "-qy", "--no-install-recommends", "gcc", "libc6-dev")
+def main(sources, output, postgresql):
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
-        include = headers(work)
-        for version in versions or RELEASES:
-            build(sources, include, work, output, version)
+        include = headers(work, postgresql)
+        for version in RELEASES:
+            build(sources, include, work, output, version, postgresql)
 
 
 if __name__ == "__main__":
     try:
-        main(Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3:])
+        main(Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3])
     except subprocess.CalledProcessError as error:
         sys.exit(f"`{' '.join(map(str, error.cmd))}` failed: {error.stderr.strip()}")

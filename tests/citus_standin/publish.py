@@ -1,122 +1,73 @@
-"""Serve Citus to the lab: a signed APT repository on the host of the inventory's group `archive`, for all its hosts.
+"""Serve Citus packages to lab hosts from a signed APT repository on the host in the inventory group `archive`.
 
-tests/citus_standin/publish.py INVENTORY [VERSION ...]      the stand-in, all its versions when none is named
-
-The packages are built once, on that host, and kept in lab/.state, where the key goes too, one a network. With
-CITUS_TEST_APT_URI=file:///PATH nothing is built: the packages of that repository, of the real Citus, are copied to the
-host, signed with its own key, and served at the same address.
+tests/support/citus_packages.py selects the packages: real Citus by default, otherwise the stand-in.
 """
 
-import fcntl
-import hashlib
-import io
-import os
-import shutil
+import argparse
+import functools
 import subprocess
 import sys
-import tarfile
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "support"))
-import apt_archive  # noqa: E402 - the line above makes it found
-import build  # noqa: E402
-import instances  # noqa: E402
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+import apt_archive  # noqa: E402
+import citus_packages  # noqa: E402
 
 SUITE = "bookworm"
-STATE = instances.ROOT / "lab/.state"
-BUILD = """
+BUILD_SCRIPT = """
 set -eu
-work=$(mktemp -d)
-trap 'rm -r "$work"' EXIT
-cd "$work"
+cd "$(mktemp -d)"
 tar -x
 mkdir output
-python3 build.py extension output >&2
+{{
+    apt-get update -q
+    DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends gcc libc6-dev
+    python3 build.py extension output {postgresql}
+}} >&2
 tar -C output -c .
 """
 
 
-def packed(paths, folder):
-    """A tar file of some paths, named from a folder."""
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w") as tar:
-        for path in paths:
-            tar.add(path, path.relative_to(folder))
-    return buffer.getvalue()
+def _tar(directory, *names):
+    return subprocess.check_output(["tar", "--create", "--dereference", "--directory", directory, *names])
 
 
-def sources():
-    return [HERE / "build.py", *sorted(path for path in (HERE / "extension").rglob("*") if path.is_file())]
+def _build_stand_in(host, target, directory):
+    sources = _tar(citus_packages.STAND_IN, "build.py", "extension")
+    built = apt_archive.pipe(host, BUILD_SCRIPT.format(postgresql=target.postgresql), sources)
+    subprocess.run(["tar", "--extract", "--directory", directory], input=built, check=True)
 
 
-def packages(instance):
-    """Return the folder of the built packages; a change of a source makes a new one, built once."""
-    digest = hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in sources())).hexdigest()[:12]
-    folder = STATE / "citus-standin" / digest
-    with open(STATE / "citus-standin.lock", "w", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not folder.is_dir():
-            built = apt_archive.pipe(instance, BUILD, packed(sources(), HERE))
-            unfinished = folder.with_suffix(".unfinished")
-            shutil.rmtree(unfinished, ignore_errors=True)
-            unfinished.mkdir(parents=True)
-            # by tar itself: tarfile has its safe filter from Python 3.11.4 on, and Debian 12 has 3.11.2
-            subprocess.run(["tar", "--extract", "--directory", unfinished], input=built, check=True)
-            unfinished.rename(folder)
-    return folder
+def packages(host):
+    """Return {version: path} of the releases available for a host's distribution, oldest first."""
+    distribution, suite = host.run(". /etc/os-release; echo $ID $VERSION_CODENAME").split()
+    target = citus_packages.Target(distribution, suite, citus_packages.HOST_POSTGRESQL)
+    return citus_packages.fetch(citus_packages.source(), target, functools.partial(_build_stand_in, host))
 
 
-def key(instance):
-    """Return the file of the archive's key: the archive of each network has its own."""
-    return f"citus-archive-{instance.vars['lab_network']}.asc"
+def offer(host, version):
+    """Add a release to the host's repository and sign the index."""
+    path = packages(host)[version]
+    apt_archive.pipe(host, f"tar -C {apt_archive.POOL} -x", _tar(path.parent, path.name))
+    apt_archive.publish(host, SUITE)
 
 
-def publish(instance, versions=()):
-    """Put versions of the stand-in into the repository, beside those that are there."""
-    unknown = set(versions) - set(build.RELEASES)
-    if unknown:
-        raise SystemExit(f"the stand-in has no version {min(unknown)}, only {', '.join(build.RELEASES)}")
-    folder = packages(instance)
-    wanted = [path for version in versions or build.RELEASES for path in folder.glob(f"*_{version}.citus-1_*.deb")]
-    apt_archive.pipe(instance, f"tar -C {apt_archive.POOL} -x", packed(wanted, folder))
-    apt_archive.publish(instance, SUITE)
-    apt_archive.fetch_key(instance, key(instance))
-
-
-def mirror(instance, uri, versions=()):
-    """Put versions of the real Citus into the repository: packages of a repository of this machine, signed anew."""
-    scheme, _, path = uri.partition("://")
-    if scheme != "file" or not Path(path).is_dir():
-        raise SystemExit(f"CITUS_TEST_APT_URI is {uri}: it has to be file:// and the path of a repository's folder")
-    for version in versions or ("*",):
-        found = sorted(Path(path).rglob(f"*-citus-*_{version}.citus-*.deb"))
-        if not found:
-            raise SystemExit(f"CITUS_TEST_APT_URI is {uri}: there is no Citus {version}")
-        for deb in found:
-            apt_archive.pipe(instance, f"tar -C {apt_archive.POOL} -x", packed([deb], deb.parent))
-    apt_archive.publish(instance, SUITE)
-    apt_archive.fetch_key(instance, key(instance))
-
-
-def offer(instance, *versions):
-    """Put versions into the repository, of the stand-in or of what CITUS_TEST_APT_URI says."""
-    uri = os.environ.get("CITUS_TEST_APT_URI")
-    if uri:
-        mirror(instance, uri, versions)
-    else:
-        publish(instance, versions)
-
-
-def main(inventory, *versions):
-    hosts = apt_archive.hosts(inventory, "archive")
-    if not hosts:
-        raise SystemExit(f"{inventory} has no host in its group archive")
-    for instance in hosts:
-        apt_archive.prepare(instance)
-        offer(instance, *versions)
-        apt_archive.serve(instance, "0.0.0.0")
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("inventory")
+    parser.add_argument("previous", nargs="?", help="serve the previous release, so that a test can upgrade")
+    args = parser.parse_args()
+    print(citus_packages.source().notice(), flush=True)
+    [host] = apt_archive.hosts(args.inventory, "archive")
+    versions = list(packages(host))
+    apt_archive.prepare(host)
+    offer(host, versions[0 if args.previous else -1])
+    apt_archive.fetch_key(host, f"citus-archive-{host.vars['lab_network']}.asc")
+    apt_archive.serve(host, "0.0.0.0")
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    try:
+        main()
+    except citus_packages.SourceError as error:
+        sys.exit(str(error))

@@ -17,14 +17,12 @@ POOL = "/srv/archive/pool"
 TOOLS = """
 set -eu
 export DEBIAN_FRONTEND=noninteractive
-command -v apt-ftparchive gpg > /dev/null || {
-    apt-get update -q
-    apt-get install -qy --no-install-recommends apt-utils gnupg
-}
+install='apt-get install -qy --no-install-recommends apt-utils gpg gpg-agent'
+$install || { apt-get update -q && $install; }
 mkdir -p /srv/archive/pool
 # a name and version of its own for everything, so that only this repository can have delivered it
 [ -e /root/archive.gpg ] || {
-    gpg --batch --passphrase '' --quick-generate-key archive@example.com default default never
+    gpg --batch --passphrase '' --quick-generate-key archive@example.com ed25519 sign never
     gpg --armor --export archive@example.com > /root/archive.gpg
 }
 """

@@ -1,0 +1,124 @@
+"""Selection of the Citus source, against a signed APT repository served on loopback."""
+
+import functools
+import http.server
+import shutil
+import socket
+import subprocess
+import threading
+
+import citus_packages
+import pytest
+from citus_packages import SourceError, Target, fetch, select_source
+from messages import codes_in, raises
+
+TARGET = Target("ubuntu", "noble", "15")
+NEWEST = ["13.2.9", "13.2.10"]
+BUILD_REPOSITORY = r"""
+umask 022
+export GNUPGHOME=$(mktemp -d)
+trap 'gpgconf --kill all; rm -rf "$GNUPGHOME"' EXIT
+for name in gpgkey other-key; do
+    gpg --batch --passphrase '' --quick-generate-key "$name@example.com" ed25519 sign never
+    gpg --armor --export "$name@example.com" > "$name"
+done
+architecture=$(dpkg --print-architecture)
+index=dists/noble/main/binary-$architecture
+mkdir -p package/DEBIAN ubuntu/pool "ubuntu/$index"
+for version in 13.2.1 13.2.9 13.2.10 14.0.0; do
+    printf '%s\n' "Package: postgresql-15-citus-${version%.*}" "Version: $version.citus-1" \
+        "Architecture: $architecture" 'Maintainer: Test <test@example.com>' 'Description: test' > package/DEBIAN/control
+    dpkg-deb --build package ubuntu/pool
+done
+cd ubuntu
+apt-ftparchive packages pool > "$index/Packages"
+apt-ftparchive -o APT::FTPArchive::Release::Suite=noble release dists/noble > Release
+gpg --batch --local-user gpgkey@example.com --clearsign --output dists/noble/InRelease Release
+"""
+
+
+@pytest.fixture(autouse=True)
+def isolated_cache(tmp_path, monkeypatch):
+    monkeypatch.setattr(citus_packages, "CACHE", tmp_path / "cache")
+    monkeypatch.delenv("CITUS_TEST_VERSION", raising=False)
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+
+
+@pytest.fixture(scope="module")
+def template(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("repository")
+    subprocess.run(["sh", "-euc", BUILD_REPOSITORY], cwd=directory, check=True)
+    return directory
+
+
+@pytest.fixture
+def repository(template, tmp_path):
+    return shutil.copytree(template, tmp_path / "a repository")
+
+
+@pytest.fixture
+def vendor(repository):
+    handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=repository)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+@pytest.fixture
+def unreachable():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        yield f"http://127.0.0.1:{closed.getsockname()[1]}"
+
+
+@pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "1"}])
+def test_uses_reachable_vendor(vendor, repository, environment):
+    source = select_source(environment, vendor)
+    packages = fetch(source, TARGET)
+    assert source.is_real and codes_in(source.notice()) == []
+    assert list(packages) == NEWEST
+    assert all(path.read_bytes() == (repository / "ubuntu/pool" / path.name).read_bytes() for path in packages.values())
+    assert fetch(source, TARGET) == packages
+
+
+@pytest.mark.parametrize("environment", [{}, {"CITUS_TEST_REQUIRE_REAL": "0"}])
+def test_falls_back_with_notice_when_vendor_is_unreachable(unreachable, environment):
+    source = select_source(environment, unreachable)
+    assert not source.is_real
+    assert codes_in(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
+
+
+def test_switch_makes_fallback_an_error(unreachable):
+    with raises(SourceError, "CITUS_VENDOR_UNREACHABLE", unreachable):
+        select_source({"CITUS_TEST_REQUIRE_REAL": "1"}, unreachable)
+
+
+def test_rejects_vendor_index_signed_with_another_key(vendor, repository):
+    shutil.copy(repository / "other-key", repository / "gpgkey")
+    with raises(SourceError, "CITUS_SOURCE_UNUSABLE"):
+        fetch(select_source({}, vendor), TARGET)
+
+
+def test_missing_package_is_an_error_instead_of_a_fallback(vendor):
+    with raises(SourceError, "CITUS_PACKAGE_MISSING", "postgresql-16-citus-13.2"):
+        fetch(select_source({}, vendor), TARGET._replace(postgresql="16"))
+
+
+@pytest.mark.parametrize("scheme", ["http", "file"])
+def test_uses_explicit_repository(vendor, repository, unreachable, scheme):
+    uri = f"{vendor}/ubuntu" if scheme == "http" else repository.as_uri()
+    assert list(fetch(select_source({"CITUS_TEST_APT_URI": uri}, unreachable), TARGET)) == NEWEST
+
+
+@pytest.mark.parametrize("scheme", ["http", "https"])
+def test_unreachable_explicit_repository_is_an_error(vendor, unreachable, scheme):
+    uri = unreachable.replace("http", scheme)
+    with raises(SourceError, "CITUS_SOURCE_UNUSABLE", uri):
+        fetch(select_source({"CITUS_TEST_APT_URI": uri}, vendor), TARGET)
+
+
+@pytest.mark.parametrize("uri", ["/srv/apt", "ftp://example.com", "file:///nonexistent", "file://.", "http://"])
+def test_rejects_invalid_uri(uri):
+    with raises(SourceError, "CITUS_SOURCE_INVALID", uri):
+        select_source({"CITUS_TEST_APT_URI": uri})
