@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
@@ -140,7 +141,7 @@ class Course:
             self.leave()
             return
         if total and not self.options["seconds"]:
-            raise Failed("the time for moving slots is over")
+            raise Failed("[CLUSTER_MIGRATION_TIMEOUT] the time for moving slots is over")
         if not self.check_mode:
             self.running.touch()
         has_shown = bool(total)
@@ -167,7 +168,10 @@ class Course:
                 return
             gate.wait(self.nodes, self.want["replicas"], [each["endpoint"] for each in self.want["leaving"]])
         else:
-            raise Failed("after all steps something is left each time: does another run change the same cluster?")
+            raise Failed(
+                "[CLUSTER_NOT_CONVERGING] after all steps something is left each time: does another run change the "
+                "same cluster?"
+            )
         if not self.check_mode:
             self.running.unlink(missing_ok=True)
         if self.options["balance"]:
@@ -181,7 +185,7 @@ class Course:
     def go_on(self, total):
         """Let the action run the module again."""
         left = moving(self.steps(self.nodes.observe()))
-        message = f"{max(0, total - left)} of {total} slots have moved"
+        message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["moving"] = {"message": message, "follow": {"total": total}}
 
     def leave(self):
@@ -197,12 +201,14 @@ class Course:
         for endpoint, view in views.items():
             slots = redis_slots.ranges({mark["slot"] for mark in view["open"]} - half_way)
             self.run(have, 0).close({"do": "close", "at": endpoint, "slots": slots})
-        self.result["notes"].append("ended by redis_rebalance_stop; slots that have moved stay where they are")
+        self.result["notes"].append(
+            "[CLUSTER_MIGRATION_STOPPED] ended by redis_rebalance_stop; slots that have moved stay where they are"
+        )
 
     def stop(self) -> None:
         """Tell the run that moves slots to end."""
         if self.running.exists():
-            self.result["steps"].append(f"end the run that moves slots of {self.want['name']}")
+            self.result["steps"].append(f"[CLUSTER_STOP_MIGRATION] end the run that moves slots of {self.want['name']}")
             if not self.check_mode:
                 self.running.unlink()
 
@@ -227,8 +233,8 @@ def main():
         nothing = "" if result["steps"] else " Nothing was changed."
         module.fail_json(msg=f"{error}.{nothing}", changed=bool(result["steps"]), **result)
     except (Failed, TimeoutError, *ERRORS) as error:
-        name = module.params["cluster"]["name"]
-        module.fail_json(msg=f"{name}: {error}. The next run goes on from there.", changed=True, **result)
+        message = with_context(module.params["cluster"]["name"], with_default("[CLUSTER_COMMAND_FAILED]", error))
+        module.fail_json(msg=f"{message}. The next run goes on from there.", changed=True, **result)
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -60,7 +60,8 @@ def check(hosts, options):
     found = [text for host in hosts for text in variables.problems(host, options, home="group_vars/all")]
     found += [text for host in hosts for text in _no_networks(host, options)]
     found += [
-        f"{port['variable']}: is {port['port']} for {host.name}, and ports end at {HIGHEST}; write one that is free"
+        f"[VAR_OUT_OF_RANGE] {port['variable']}: is {port['port']} for {host.name}, and ports end at {HIGHEST}; write "
+        "one that is free"
         for host in hosts
         for port in _guarded(host, options)
         if port["port"] > HIGHEST and not port.get("spare")
@@ -68,8 +69,8 @@ def check(hosts, options):
     if any(_guarded(host, options) for host in hosts):
         found += _written_in_two_ways(machines)
     found += [
-        f"firewall_addresses: {caller[0].name} is at the name {caller[0].addresses[0]}, and rules go by addresses; "
-        "write those from which it speaks to the others"
+        f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_addresses: {caller[0].name} is at the name "
+        f"{caller[0].addresses[0]}, and rules go by addresses; write those from which it speaks to the others"
         for host in hosts
         for port in _guarded(host, options)
         for caller in _callers(host, port, machines)
@@ -82,11 +83,17 @@ def _no_networks(host, options):
     for variable in ("firewall_allow", "firewall_addresses"):
         for each in host.get(variable, options):
             if _network(each) is None:
-                yield f"{label_of(host, variable)}: {each!r} is no network; write {_near(each)}"
+                yield (
+                    f"[FIREWALL_INVALID_NETWORK] {label_of(host, variable)}: {each!r} is no network; write "
+                    f"{_near(each)}"
+                )
     for port in _guarded(host, options):
         for each in host.networks.get(port["variable"], []):
             if _network(each) is None and each not in EVERYWHERE:
-                yield f"{port['variable']}: {each} may connect, and rules go by addresses; write its network"
+                yield (
+                    f"[FIREWALL_CLIENT_NETWORK_REQUIRED] {port['variable']}: {each} may connect, and rules go by "
+                    "addresses; write its network"
+                )
 
 
 def _written_in_two_ways(machines):
@@ -98,8 +105,8 @@ def _written_in_two_ways(machines):
             other = seen.setdefault((address, ssh_port), hosts[0])
             if other.machine != hosts[0].machine:
                 yield (
-                    f"ansible_host: {other.name} and {hosts[0].name} are both at {address}, and it says "
-                    f"{other.machine[0]} and {hosts[0].machine[0]}; write the same for both"
+                    f"[FIREWALL_HOST_ALIAS_CONFLICT] ansible_host: {other.name} and {hosts[0].name} are both at "
+                    f"{address}, and it says {other.machine[0]} and {hosts[0].machine[0]}; write the same for both"
                 )
 
 

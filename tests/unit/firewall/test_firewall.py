@@ -5,8 +5,8 @@ import runpy
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors
+from messages import Message
 
-NO_NETWORK = "is no network; write one such as 198.51.100.0/24"
 OPTIONS = role_files.options("firewall")
 REDIS, BUS = {"variable": "redis_port", "port": 6379}, {"variable": "cluster-port", "port": 16379}
 CITUS = {"variable": "citus_port", "port": 5432}
@@ -61,7 +61,7 @@ def test_a_port_that_there_is_not_is_refused_where_a_server_is_to_have_it():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
     assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
     assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
-        "redis_port: is 65536 for a, and ports end at 65535; write one that is free"
+        Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])
     ]
 
 
@@ -81,31 +81,29 @@ def test_a_port_has_one_door_for_all_who_reach_it():
 
 
 @pytest.mark.parametrize(
-    ("more", "errors"),
+    ("more", "error"),
     [
-        ({"firewall_allow": ["10.0.0.5/8"]}, ["firewall_allow: '10.0.0.5/8' is no network; write 10.0.0.0/8"]),
-        ({"firewall_allow": ["fe80::1%eth0"]}, ["firewall_allow: 'fe80::1%eth0' is no network; write fe80::1/128"]),
         (
-            {"firewall_addresses": ["app"]},
-            ["firewall_addresses: 'app' is no network; write one such as 198.51.100.0/24"],
+            {"firewall_allow": ["10.0.0.5/8"]},
+            ["FIREWALL_INVALID_NETWORK", "firewall_allow", ["10.0.0.5/8", "10.0.0.0/8"]],
         ),
-        ({"firewall_allow": None}, ["firewall_allow: must be a list, not None"]),
-        ({"firewall_strangers": "kill"}, ["firewall_strangers: must be refuse or drop, not 'kill'"]),
+        (
+            {"firewall_allow": ["fe80::1%eth0"]},
+            ["FIREWALL_INVALID_NETWORK", "firewall_allow", ["fe80::1%eth0", "fe80::1/128"]],
+        ),
+        ({"firewall_addresses": ["app"]}, ["FIREWALL_INVALID_NETWORK", "firewall_addresses", "app", "198.51.100.0/24"]),
+        ({"firewall_allow": None}, ["VAR_WRONG_TYPE", "firewall_allow", "None"]),
+        ({"firewall_strangers": "kill"}, ["VAR_INVALID_CHOICE", "firewall_strangers", "refuse", "drop", "kill"]),
         (
             {"networks": {"citus_port": ["app.example.com"]}},
-            ["citus_port: app.example.com may connect, and rules go by addresses; write its network"],
+            ["FIREWALL_CLIENT_NETWORK_REQUIRED", "citus_port", "app.example.com"],
         ),
-        (
-            {"callers": "ab"},
-            [
-                "firewall_addresses: b is at the name b.example.com, and rules go by addresses; write those from which "
-                "it speaks to the others"
-            ],
-        ),
+        ({"callers": "ab"}, ["FIREWALL_PEER_ADDRESS_MISSING", "firewall_addresses", ["b", "b.example.com"]]),
     ],
 )
-def test_what_is_no_rule_is_told(more, errors):
-    assert doors.check([host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")], OPTIONS) == errors
+def test_rejects_invalid_settings(more, error):
+    hosts = [host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")]
+    assert doors.check(hosts, OPTIONS) == [Message(*error)]
 
 
 # -- the program

@@ -2,15 +2,17 @@
 
 A case changes `usual`, six servers on three machines: r1, r2 and r3 are primaries, r4, r5 and r6 their replicas.
 `servers` says what differs, {name: its fields}, or null for one that is not there; one with a `host` is another server
-at that host's endpoint. `want` is what is declared, with nodes and leaving by their names. `steps` are the
-sentences that an operator would read, `refused` is a part of the refusal, `strangers` are those that nobody declared.
+at that host's endpoint. `want` is what is declared, with nodes and leaving by their names. `steps` and `refused`
+are message codes with their values. `strangers` lists the members that are not in the inventory.
 
 The steps of each case are taken by a simulated cluster, too, until none is left.
 """
 
 import itertools
 import random
+import re
 
+import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves, placement
@@ -89,12 +91,15 @@ def test_plan(path):
         found = [[each.id, each.endpoint, each.lost, *each.slots] for each in strangers(want, have)]
         assert found == case["strangers"]
     if "refused" in case:
-        with pytest.raises(Refused, match=case["refused"]) as caught:
+        with messages.raises(Refused, *case["refused"]) as caught:
             plan(want, have)
         assert isinstance(caught.value, LosesData) == case.get("loses_data", False)
         return
     steps = plan(want, have)
-    assert [describe(step, hosts) for step in steps] == case["steps"]
+    assert [describe(step, hosts) for step in steps] == messages.expected(case["steps"])
+    for step, entry in zip(steps, case["steps"]):
+        # A message also matches if it contains additional nodes.
+        assert {hosts[node] for node in step.get("nodes", [])} <= set(re.findall(r"r\d+", str(entry)))
     for _round in range(8):
         if not steps:
             break
@@ -109,7 +114,7 @@ def test_two_servers_with_one_id():
     want, cluster = state({})
     have = cluster.observe(want)
     have["nodes"][endpoint_of("r6")] = have["nodes"][endpoint_of("r5")]
-    with pytest.raises(Refused, match="r5 and r6 have the same node id r5: .* Stop r6, remove its nodes.conf"):
+    with messages.raises(Refused, "CLUSTER_DUPLICATE_NODE_ID", "r5", "r6", "nodes.conf"):
         plan(want, have)
 
 
@@ -126,7 +131,7 @@ def test_nodes_that_were_not_asked():
     want, cluster = state({"servers": {"r5": {"of": None}}})
     have = cluster.observe(want)
     del have["nodes"][endpoint_of("r4")]
-    with pytest.raises(Silent, match="r4 does not answer .it was not asked."):
+    with messages.raises(Silent, "CLUSTER_NODE_UNREACHABLE", "r4"):
         plan(want, have)
 
 
@@ -177,7 +182,7 @@ def test_those_that_stay_can_hold_the_keys(most, refused):
     for view in have["nodes"].values():
         view.update(memory=100 << 20, maxmemory=most << 20)
     if refused:
-        with pytest.raises(Refused, match="take 300 MiB, and the 2 primaries that stay may hold 200 MiB"):
+        with messages.raises(Refused, "CLUSTER_INSUFFICIENT_MEMORY", [300, 200], 2):
             plan(want, have)
     else:
         assert {step["do"] for step in plan(want, have)} >= {"move"}

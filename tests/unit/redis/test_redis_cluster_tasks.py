@@ -2,6 +2,7 @@
 
 import types
 
+import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, tasks
@@ -139,7 +140,7 @@ def test_marks_of_somebody_else_stay(end, by_keys):
 def test_one_that_fails_is_ended_and_the_next_run_knows_of_it():
     target = Server(fails=True)
     target.marks = {3: ("importing", IDS[SOURCE])}
-    with pytest.raises(redis_server.RedisError, match=r"r2 could not take 3 slots \(1-3\) from r1"):
+    with messages.raises(redis_server.RedisError, "CLUSTER_MIGRATION_FAILED", "1-3", ["r2", "r1"]):
         mover(Server(), target).move([1, 2, 3])
     assert target.task["state"] == "canceled"
     assert target.marks == {3: ("importing", IDS[SOURCE])}

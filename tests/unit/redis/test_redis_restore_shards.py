@@ -2,13 +2,13 @@
 its users are kept from writing, and where its keys go.
 
 A case changes `usual`, two shards of two instances, on the machine of feed1: `want` and `have` are laid over it, what
-is `gone` is not there, `steps` are the sentences that an operator would read, `refused` and `idle` a part of the
-reason why nothing is done, or done by another host. f1 is the endpoint of feed1.
+is `gone` is not there. `steps`, `refused` and `idle` (the reason why this host skips the restore) are message codes
+with their values. f1 is the endpoint of feed1.
 """
 
 import copy
-import re
 
+import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -83,13 +83,19 @@ def test_plan(path):
     untouched = copy.deepcopy((want, have))
     why = idle(want["me"], have, HOSTS)
     if "idle" in case:
-        assert why.startswith(case["idle"]) and bool(why) == bool(case["idle"])
+        assert why == (messages.Message(*case["idle"]) if case["idle"] else "")
     elif "refused" in case:
-        with pytest.raises(Refused, match=re.escape(case["refused"])):
+        with messages.raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert [describe(step, want) for step in plan(want, have)] == case["steps"] and not why
+        assert [describe(step, want) for step in plan(want, have)] == messages.expected(case["steps"]) and not why
     assert (want, have) == untouched
+
+
+def test_send_step_mentions_key_filters():
+    want, _have = usual()
+    step = {"do": "send", "part": 0}
+    assert describe(step, {**want, "without": ["session:.*"]}) != describe(step, want)
 
 
 def test_there_are_cases():
@@ -101,10 +107,10 @@ def test_each_node_has_room_for_the_keys_that_it_gets():
     size = 100 << 20
     have["nodes"][F1]["maxmemory"] = size
     fits(want, have, [size, 9 * size])
-    with pytest.raises(Refused, match="the keys for feed1 take about 101 MiB in memory, and maxmemory is 100 MiB"):
+    with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
         fits(want, have, [size + (1 << 20), 0])
     # a backup of one server has keys for all of them
-    with pytest.raises(Refused, match="about 150 MiB"):
+    with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
         fits({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
 
 
@@ -214,5 +220,5 @@ def test_who_serves_a_slot_is_looked_up_again_where_that_has_changed(sender):
 
 def test_a_node_that_takes_nothing_ends_the_restore(sender, monkeypatch):
     monkeypatch.setattr(restore_send, "AWAY_SECONDS", -1)
-    with pytest.raises(Failed, match=r"feed\d does not take its keys: IOERR"):
+    with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
         sender.send(Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"])

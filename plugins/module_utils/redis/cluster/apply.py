@@ -87,8 +87,8 @@ class Run:
                 return
             if time.monotonic() > until:
                 raise TimeoutError(
-                    f"after {KNOWN} s {missing[0]} does not know {missing[1]}: is port {missing[2]} (cluster bus) open "
-                    "between them?"
+                    f"[CLUSTER_MEET_TIMEOUT] after {KNOWN} s {missing[0]} does not know {missing[1]}: is port "
+                    f"{missing[2]} (cluster bus) open between them?"
                 )
             time.sleep(0.1)
 
@@ -139,7 +139,9 @@ class Run:
                 until = max(until, time.monotonic() + KNOWN)
             if time.monotonic() > until:
                 host = self.nodes.hosts[self._copying[0]]
-                raise TimeoutError(f"after {KNOWN} s {host} has no link to its primary; its log says why")
+                raise TimeoutError(
+                    f"[CLUSTER_REPLICA_LINK_DOWN] after {KNOWN} s {host} has no link to its primary; its log says why"
+                )
             time.sleep(0.1)
 
     def fail_over(self, step):
@@ -153,7 +155,10 @@ class Run:
         for endpoint in endpoints:
             while not self.nodes.view(endpoint).get("ok"):
                 if time.monotonic() > until:
-                    raise TimeoutError(f"after {KNOWN} s {self.nodes.hosts[endpoint]} holds the cluster for failed")
+                    raise TimeoutError(
+                        f"[CLUSTER_STATE_FAIL] after {KNOWN} s {self.nodes.hosts[endpoint]} holds the cluster for "
+                        "failed"
+                    )
                 time.sleep(0.1)
 
     def move(self, step):

@@ -81,7 +81,8 @@ class Importer(Mover):
                 source, target = self._hosts
                 why = task.error if task and task.error else f"it did not begin within {PATIENCE} s"
                 raise redis_server.RedisError(
-                    f"{target} could not take {redis_slots.shown(redis_slots.ranges(slots))} from {source}: {why}"
+                    f"[CLUSTER_MIGRATION_FAILED] {target} could not take "
+                    f"{redis_slots.shown(redis_slots.ranges(slots))} from {source}: {why}"
                 )
             if task.state != "none":
                 self._mark(lifted)

@@ -40,7 +40,7 @@ def sentences(nodes: Nodes, steps: list[Step]) -> list[str]:
 
 def _sentences(found, more="") -> list[str]:
     return [
-        f"the key {key!r} has {size >> 20} MiB{more}: while it moves, two servers answer nobody for about "
-        f"{size / A_SECOND:.1f} s"
+        f"[CLUSTER_LARGE_KEY] the key {key!r} has {size >> 20} MiB{more}: while it moves, two servers answer nobody "
+        f"for about {size / A_SECOND:.1f} s"
         for size, key in sorted(found, reverse=True)[:SHOWN]
     ]

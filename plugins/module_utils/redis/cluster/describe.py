@@ -8,16 +8,16 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Step
 
 SENTENCES = {
-    "number": "give {nodes} an epoch each",
-    "assign": "let {at} serve {slots}",
-    "meet": "make {nodes} known to {at}",
-    "replicate": "make {at} a replica of {of}",
-    "fail over": "hand the slots of {of} over to its replica {at}",
-    "detach": "make {at}, a replica of {of}, a primary without slots",
-    "move": "move {slots} from {at} to {to}",
-    "take back": "move the keys of {slots} that {at} has back to {to}",
-    "close": "close {slots} at {at}",
-    "forget": "forget {at} ({id})",
+    "number": "[CLUSTER_SET_EPOCHS] give {nodes} an epoch each",
+    "assign": "[CLUSTER_ASSIGN_SLOTS] let {at} serve {slots}",
+    "meet": "[CLUSTER_MEET] make {nodes} known to {at}",
+    "replicate": "[CLUSTER_REPLICATE] make {at} a replica of {of}",
+    "fail over": "[CLUSTER_FAILOVER] hand the slots of {of} over to its replica {at}",
+    "detach": "[CLUSTER_DETACH_REPLICA] make {at}, a replica of {of}, a primary without slots",
+    "move": "[CLUSTER_MIGRATE_SLOTS] move {slots} from {at} to {to}",
+    "take back": "[CLUSTER_RETURN_KEYS] move the keys of {slots} that {at} has back to {to}",
+    "close": "[CLUSTER_CLOSE_SLOTS] close {slots} at {at}",
+    "forget": "[CLUSTER_FORGET_NODE] forget {at} ({id})",
 }
 
 

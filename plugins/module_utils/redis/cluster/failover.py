@@ -22,7 +22,7 @@ def primary_of(have: Have, replica: str, hosts, force=False) -> str:
     """
     view = have["nodes"][replica]
     if not view["answers"]:
-        raise Refused(f"{hosts[replica]} does not answer ({view['why']})")
+        raise Refused(f"[CLUSTER_NODE_UNREACHABLE] {hosts[replica]} does not answer ({view['why']})")
     name = view["knows"][view["id"]]["of"]
     if not name:
         return ""
@@ -33,13 +33,16 @@ def primary_of(have: Have, replica: str, hosts, force=False) -> str:
     called = hosts.get(primary, primary)
     if force:
         if answers:
-            raise Refused(f"{called} answers, and hands over without losing a write; leave redis_failover_force out")
+            raise Refused(
+                f"[CLUSTER_FORCE_NOT_NEEDED] {called} answers, and hands over without losing a write; leave "
+                "redis_failover_force out"
+            )
         return primary
     if not answers:
         raise Refused(
-            f"{called}, the primary of {hosts[replica]}, does not answer. After cluster-node-timeout its replica takes "
-            "over by itself, unless most of the primaries are gone; then -e redis_failover_force=true makes it so, and "
-            "what had not reached the replica is lost"
+            f"[CLUSTER_PRIMARY_UNREACHABLE] {called}, the primary of {hosts[replica]}, does not answer. After "
+            "cluster-node-timeout its replica takes over by itself, unless most of the primaries are gone; then -e "
+            "redis_failover_force=true makes it so, and what had not reached the replica is lost"
         )
     wrong = gate.problems(have, hosts)
     if wrong:
@@ -56,8 +59,9 @@ def crowded(have: Have, members: list[Member], replica: str, primary: str) -> li
     if 2 * len(here) < len(present):
         return []
     return [
-        f"{machines[replica].split()[0]} has {len(here)} of {len(present)} primaries now: without it nobody could fail "
-        "over. The next run of playbooks/redis.yml hands one of them over to another machine"
+        f"[CLUSTER_PRIMARIES_COLOCATED] {machines[replica].split()[0]} has {len(here)} of {len(present)} primaries "
+        "now: without it nobody could fail over. The next run of playbooks/redis.yml hands one of them over to "
+        "another machine"
     ]
 
 
@@ -87,8 +91,8 @@ def take_over(nodes: Nodes, replica: str, primary: str, how="") -> None:
                 return
             time.sleep(0.02)
     raise Failed(
-        f"{nodes.hosts[replica]} did not take over from {nodes.hosts.get(primary, primary)} in {ATTEMPTS} attempts; "
-        "its log says why"
+        f"[CLUSTER_FAILOVER_FAILED] {nodes.hosts[replica]} did not take over from {nodes.hosts.get(primary, primary)} "
+        f"in {ATTEMPTS} attempts; its log says why"
     )
 
 
@@ -103,7 +107,7 @@ def hand_over(deployment, passwords) -> None:
         if view["knows"][view["id"]]["of"] == views[me]["id"] and view["linked"] and not view["syncs"]
     ]
     if not replicas:
-        raise Failed(f"{nodes.hosts[me]} has no replica that could take over")
+        raise Failed(f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no replica that could take over")
     take_over(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 
 

@@ -25,14 +25,15 @@ def refuse(want: Want, now: Shape) -> None:
         heirs = [each for each, of in now.of.items() if of == name and (each in declared or each not in now.silent)]
         if not heirs:
             raise LosesData(
-                f"{slots} of {want['name']} were served by {host}, which is gone, and no replica has them. Bring "
-                "it back with its disk, or accept the loss: docs/redis-cluster.md says how"
+                f"[CLUSTER_SHARD_LOST] {slots} of {want['name']} were served by {host}, which is gone, and no replica "
+                "has them. Bring it back with its disk, or accept the loss: docs/redis-cluster.md says how"
             )
         if name in departing:
             heir = now.endpoints.get(heirs[0]) or now.strangers[heirs[0]]
             raise Refused(
-                f"{host} is gone and still counts as the one that serves {slots} of {want['name']}. Its replica "
-                f"{hosts.get(heir, _shown(heir))} takes over after cluster-node-timeout: run again then"
+                f"[CLUSTER_FAILOVER_PENDING] {host} is gone and still counts as the one that serves {slots} of "
+                f"{want['name']}. Its replica {hosts.get(heir, _shown(heir))} takes over after cluster-node-timeout: "
+                "run again then"
             )
 
 

@@ -20,7 +20,7 @@ def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[st
     `replicas` is how many copies each primary is to have at least.
     """
     found = [
-        f"{hosts[endpoint]} does not answer ({view['why']})"
+        f"[CLUSTER_NODE_UNREACHABLE] {hosts[endpoint]} does not answer ({view['why']})"
         for endpoint, view in have["nodes"].items()
         if not view["answers"]
     ]
@@ -31,25 +31,28 @@ def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[st
         found += _of_node(hosts[endpoint], view, serving, hosts)
         found += _uncopied(view, serving, hosts, replicas)
     if not found and len(maps) > 1:
-        found.append("the nodes do not agree yet on who serves which slot")
+        found.append("[CLUSTER_SLOT_MAPS_DIFFER] the nodes do not agree yet on who serves which slot")
     return list(dict.fromkeys(found))
 
 
 def _of_node(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
     missing = redis_slots.ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
-        yield f"nobody serves {redis_slots.shown(missing)}"
+        yield f"[CLUSTER_SLOTS_UNCOVERED] nobody serves {redis_slots.shown(missing)}"
     elif not view["ok"]:
-        yield f"{host} holds the cluster for failed"
+        yield f"[CLUSTER_STATE_FAIL] {host} holds the cluster for failed"
     if view["open"]:
-        yield f"{redis_slots.shown(redis_slots.ranges(mark['slot'] for mark in view['open']))} on the way at {host}"
+        yield (
+            f"[CLUSTER_SLOTS_OPEN] {redis_slots.shown(redis_slots.ranges(mark['slot'] for mark in view['open']))} on "
+            f"the way at {host}"
+        )
     if view["syncs"]:
-        yield f"{host} still loads its data"
+        yield f"[CLUSTER_NODE_LOADING] {host} still loads its data"
     elif view["knows"][view["id"]]["of"] and not view["linked"]:
-        yield f"{host} has no link to its primary"
+        yield f"[CLUSTER_REPLICA_LINK_DOWN] {host} has no link to its primary"
     for known in view["knows"].values():
         if {"fail", "fail?"} & set(known["flags"]) and known["endpoint"] in hosts:
-            yield f"{hosts[known['endpoint']]} is not reached by the others"
+            yield f"[CLUSTER_NODE_MARKED_FAILED] {hosts[known['endpoint']]} is not reached by the others"
 
 
 def _uncopied(view: NodeView, serving, hosts, replicas) -> typing.Iterator[str]:
@@ -60,7 +63,10 @@ def _uncopied(view: NodeView, serving, hosts, replicas) -> typing.Iterator[str]:
     for name in primaries:
         if present.count(name) < wanted:
             endpoint = view["knows"][name]["endpoint"]
-            yield f"{hosts.get(endpoint, endpoint)} has {present.count(name)} of {wanted} replicas"
+            yield (
+                f"[CLUSTER_REPLICAS_MISSING] {hosts.get(endpoint, endpoint)} has {present.count(name)} of {wanted} "
+                "replicas"
+            )
 
 
 def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=SECONDS) -> Have:
@@ -80,5 +86,5 @@ def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=
             # copying may take long
             until = max(until, time.monotonic() + 30)
         if time.monotonic() > until:
-            raise TimeoutError(f"after {seconds} s: {'; '.join(found)}")
+            raise TimeoutError(f"[CLUSTER_HEALTH_TIMEOUT] after {seconds} s: {'; '.join(found)}")
         time.sleep(0.2)

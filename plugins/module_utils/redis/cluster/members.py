@@ -67,8 +67,8 @@ def refuse_twins(views: dict[str, NodeView], hosts):
     for name, twins in by_id.items():
         if len(twins) > 1:
             raise Refused(
-                f"{' and '.join(twins)} have the same node id {name[:8]}: one has a copy of the other's nodes.conf. "
-                f"Stop {twins[-1]}, remove its nodes.conf, and run again"
+                f"[CLUSTER_DUPLICATE_NODE_ID] {' and '.join(twins)} have the same node id {name[:8]}: one has a copy "
+                f"of the other's nodes.conf. Stop {twins[-1]}, remove its nodes.conf, and run again"
             )
 
 
@@ -87,16 +87,16 @@ def refuse_foreign(cluster: str, views: dict[str, NodeView], found: list[str], h
         taken = [slot for slot in slots if owner[slot] == view["id"] and served[slot] not in (None, view["id"])]
         if taken:
             raise LosesData(
-                f"{hosts[endpoint]} is no member of {cluster} and has the latest claim to "
-                f"{redis_slots.shown(redis_slots.ranges(taken))}: joining would drop the keys that others have there. "
-                "Reset it (FLUSHALL, then CLUSTER RESET HARD), or take it out of the group"
+                f"[CLUSTER_SLOT_OWNERSHIP_CONFLICT] {hosts[endpoint]} is no member of {cluster} and has the latest "
+                f"claim to {redis_slots.shown(redis_slots.ranges(taken))}: joining would drop the keys that others "
+                "have there. Reset it (FLUSHALL, then CLUSTER RESET HARD), or take it out of the group"
             )
         was_member = any(views[each]["id"] in view["knows"] for each in found)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
         if _holds(view) and not (was_member and serves):
             raise LosesData(
-                f"{hosts[endpoint]} holds {view['keys']} keys and is no member of {cluster}: joining would drop "
-                "them. Empty it (FLUSHALL) if they may go, or take it out of the group"
+                f"[CLUSTER_JOINING_NODE_HAS_KEYS] {hosts[endpoint]} holds {view['keys']} keys and is no member of "
+                f"{cluster}: joining would drop them. Empty it (FLUSHALL) if they may go, or take it out of the group"
             )
         foreign = [
             each["endpoint"]
@@ -105,8 +105,9 @@ def refuse_foreign(cluster: str, views: dict[str, NodeView], found: list[str], h
         ]
         if foreign:
             raise Refused(
-                f"{hosts[endpoint]} belongs to another cluster, of {', '.join(sorted(foreign)[:3])}: joining would "
-                "make one of both. Take it out of that one (CLUSTER RESET HARD on it), or out of the group"
+                f"[CLUSTER_FOREIGN_NODE] {hosts[endpoint]} belongs to another cluster, of "
+                f"{', '.join(sorted(foreign)[:3])}: joining would make one of both. Take it out of that one (CLUSTER "
+                "RESET HARD on it), or out of the group"
             )
 
 

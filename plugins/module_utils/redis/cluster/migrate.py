@@ -156,7 +156,10 @@ class Mover:
         os.makedirs(os.path.dirname(ASIDE), exist_ok=True)
         with open(os.open(ASIDE, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "a", encoding="ascii") as file:
             file.write(json.dumps({name: each.decode() for name, each in encoded.items()}) + "\n")
-        self.notes.append(f"the key {key!r} had two values: what clients saw stays, the other one is in {ASIDE}")
+        self.notes.append(
+            f"[CLUSTER_KEY_CONFLICT] the key {key!r} had two values: what clients saw stays, the other one is in "
+            f"{ASIDE}"
+        )
 
     def _digest(self, client, key):
         return redis_value.digest(lambda *words: self._asking(client, *words), key)

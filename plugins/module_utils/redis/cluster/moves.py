@@ -64,8 +64,8 @@ def _refuse_full(want: Want, have: Have, chosen: list[str], serving: list[str]) 
     takes = sum(views[name]["memory"] for name in serving if name in views)
     if all(room) and takes > sum(room):
         raise Refused(
-            f"the keys of {want['name']} take {takes >> 20} MiB, and the {len(chosen)} primaries that stay may hold "
-            f"{sum(room) >> 20} MiB (maxmemory); raise that first, or let fewer go"
+            f"[CLUSTER_INSUFFICIENT_MEMORY] the keys of {want['name']} take {takes >> 20} MiB, and the {len(chosen)} "
+            f"primaries that stay may hold {sum(room) >> 20} MiB (maxmemory); raise that first, or let fewer go"
         )
 
 

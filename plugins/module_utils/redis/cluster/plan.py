@@ -73,7 +73,10 @@ def _refuse_silent(want: Want, have: Have, what):
         if not (view := have["nodes"].get(each["endpoint"], {"answers": False, "why": "it was not asked"}))["answers"]
     ]
     if silent:
-        raise Silent(f"{want['name']} is {what} only when all of its nodes answer: {'; '.join(silent)}")
+        raise Silent(
+            f"[CLUSTER_NODE_UNREACHABLE] {want['name']} is {what} only when all of its nodes answer: "
+            f"{'; '.join(silent)}"
+        )
 
 
 def _refuse_strays(want: Want, have: Have, steps: list[Step]):
@@ -87,8 +90,8 @@ def _refuse_strays(want: Want, have: Have, steps: list[Step]):
         known, strays = view["knows"][view["id"]], view["keys"] - sum(view["held"].values())
         if strays > 0 and not known["of"] and not known["slots"]:
             raise LosesData(
-                f"{hosts[endpoint]} serves no slots and has {strays} keys, which nobody finds there: as a replica it "
-                "would drop them. Empty it (FLUSHALL) if they may go"
+                f"[CLUSTER_ORPHANED_KEYS] {hosts[endpoint]} serves no slots and has {strays} keys, which nobody finds "
+                "there: as a replica it would drop them. Empty it (FLUSHALL) if they may go"
             )
 
 

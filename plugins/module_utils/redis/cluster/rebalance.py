@@ -55,7 +55,7 @@ def steps(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, flo
 def holdings(have: Have, hosts) -> list[str]:
     """Return what each primary holds, as sentences."""
     return [
-        f"{hosts[endpoint]} serves {len(slots)} slots with {have['nodes'][endpoint]['keys']} keys, and uses "
-        f"{have['nodes'][endpoint]['memory'] // MEBIBYTE} MiB"
+        f"[CLUSTER_SHARD_USAGE] {hosts[endpoint]} serves {len(slots)} slots with {have['nodes'][endpoint]['keys']} "
+        f"keys, and uses {have['nodes'][endpoint]['memory'] // MEBIBYTE} MiB"
         for endpoint, slots in served(have).items()
     ]

@@ -7,6 +7,7 @@ import shutil
 import time
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
@@ -49,16 +50,23 @@ class Restore:
         finally:
             shutil.rmtree(self._folder, ignore_errors=True)
 
-    def _failed(self, error):
+    def _failed(self, cause):
+        error = with_default("[RESTORE_FAILED]", cause)
         if self._replaced:
             back = f" The data of before is backup {self.way_back}." if self.way_back else ""
-            return Failed(f"{error}. Users of {self.want['name']} may not write: run this again, which goes on.{back}")
+            return Failed(
+                f"{error}. [RESTORE_INCOMPLETE] Users of {self.want['name']} may not write: run this again, which goes "
+                f"on.{back}"
+            )
         try:
             if self._door or "users" in self.journal:
                 self.open({})
         except ERRORS as left:
-            return Failed(f"{error}. Nothing was restored, but users may not write yet ({left}): run this again")
-        return Failed(f"{error}. Nothing was restored, and all is as it was")
+            return Failed(
+                f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but users may not write yet ({left}): "
+                "run this again"
+            )
+        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all is as it was")
 
     def _path(self, number):
         return os.path.join(self._folder, str(number))
@@ -72,7 +80,10 @@ class Restore:
             meant = {"from": snapshot["id"], "moment": snapshot.get("moment"), "source": self.want["source"], **which}
             found = self.programs.run("fetch", meant)
             if set(found["databases"]) - {0}:
-                raise Refused("the backup has keys in other databases than 0, and a cluster has no others")
+                raise Refused(
+                    "[RESTORE_MULTIPLE_DATABASES] the backup has keys in other databases than 0, and a cluster has no "
+                    "others"
+                )
             os.makedirs(self._path(number), mode=0o700)
             os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
             shutil.rmtree(found["folder"], ignore_errors=True)
@@ -94,7 +105,7 @@ class Restore:
     def save(self, _step):
         if self._sender.keys():
             self.journal["way_back"] = self.programs.run("save")["id"]
-            self.report(f"the way back: -e redis_restore_from={self.way_back}")
+            self.report(f"[RESTORE_ROLLBACK_BACKUP] the way back: -e redis_restore_from={self.way_back}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
         restore_observe.write(self.programs.state, self.journal)
 
@@ -117,7 +128,10 @@ class Restore:
         lacks = self._sent - self._sender.keys()
         # keys expire meanwhile
         if not 0 <= lacks <= self._expires:
-            raise Failed(f"{self.want['name']} has {self._sent - lacks} keys, and {self._sent} were sent")
+            raise Failed(
+                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - lacks} keys, and {self._sent} "
+                "were sent"
+            )
 
     def _follow(self):
         """Wait until the replicas that answer have what was sent."""
@@ -129,11 +143,17 @@ class Restore:
             if not behind:
                 return
             if time.monotonic() > until:
-                raise Failed(f"{self.nodes.hosts[behind[0]]} does not get the data of its primary; its log says why")
+                raise Failed(
+                    f"[RESTORE_REPLICA_SYNC_TIMEOUT] {self.nodes.hosts[behind[0]]} does not get the data of its "
+                    "primary; its log says why"
+                )
             time.sleep(0.5)
 
     def open(self, _step):
         for endpoint in (self._door or users.Door(self.nodes, self.journal["users"])).open():
             host = self.nodes.hosts.get(endpoint, endpoint)
-            self.report(f"note: {host} does not answer, and lets no user write until it is restarted")
+            self.report(
+                f"[RESTORE_NODE_STILL_READ_ONLY] note: {host} does not answer, and lets no user write until it is "
+                "restarted"
+            )
         restore_observe.forget(self.programs.state)

@@ -31,11 +31,11 @@ def idle(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
         return ""
     first = next(iter(shape.answering(have)), "")
     if first != me:
-        return f"{hosts.get(first, 'nobody')} does it"
+        return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'nobody')} does it"
     if have["closed"]:
         return (
-            "a restore that another host has begun is not finished; where that host is gone, "
-            "playbooks/redis_restart.yml lets users write again"
+            "[RESTORE_UNFINISHED_ON_OTHER_HOST] a restore that another host has begun is not finished; where that "
+            "host is gone, playbooks/redis_restart.yml lets users write again"
         )
     return ""
 
@@ -49,7 +49,10 @@ def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps of the host that does it. Raises Refused."""
     lacks = want["snapshot"].get("lacks")
     if lacks:
-        raise Refused(f"backup {want['snapshot']['id']} lacks {redis_slots.shown(lacks)}; write another one")
+        raise Refused(
+            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks {redis_slots.shown(lacks)}; write "
+            "another one"
+        )
     # one that has begun is finished where slots are served, whoever has failed since
     problems = gate.problems(have, want["hosts"]) if have["journal"] is None else []
     if problems:
@@ -79,8 +82,9 @@ def fits(want: Want, have: Have, memory: list[int]) -> None:
         if limit and size_here > limit:
             host = want["hosts"][endpoint]
             raise Refused(
-                f"the keys for {host} take about {int(size_here) >> 20} MiB in memory, and maxmemory "
-                f"is {limit >> 20} MiB: some would be evicted or refused; raise maxmemory first, or restore less"
+                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} take about {int(size_here) >> 20} MiB in memory, and "
+                f"maxmemory is {limit >> 20} MiB: some would be evicted or refused; raise maxmemory first, or restore "
+                "less"
             )
 
 
@@ -92,11 +96,14 @@ def describe(step: Step, want: Want) -> str:
     which = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
     less = " without what is left out" if want["only"] or want["without"] else ""
     return {
-        "fetch": f"fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me}, and prove it there",
-        "close": f"refuse writes of all users at all {len(hosts)} nodes of {want['name']}",
-        "save": "save the present data of each shard into the repository: the way back",
-        "empty": "remove the present data",
-        "send": f"load {which} on {me} and send each key{less} to the node of its slot",
-        "compare": "count the keys of the cluster, and wait until its replicas have them",
-        "open": "let users write again",
+        "fetch": (
+            f"[RESTORE_FETCH] fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me}, and prove it "
+            "there"
+        ),
+        "close": f"[RESTORE_BLOCK_WRITES] refuse writes of all users at all {len(hosts)} nodes of {want['name']}",
+        "save": "[RESTORE_SAVE_CURRENT_DATA] save the present data of each shard into the repository: the way back",
+        "empty": "[RESTORE_FLUSH] remove the present data",
+        "send": f"[RESTORE_SEND_KEYS] load {which} on {me} and send each key{less} to the node of its slot",
+        "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until its replicas have them",
+        "open": "[RESTORE_ALLOW_WRITES] let users write again",
     }[step["do"]]

@@ -36,7 +36,10 @@ class Sender:
             found = [endpoints.get(owner or "", "") for owner in shape.owners(views.values())]
             nobodys = redis_slots.ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
             if nobodys:
-                raise Failed(f"{redis_slots.shown(nobodys)} are served by no node of the inventory that answers")
+                raise Failed(
+                    f"[CLUSTER_SLOTS_UNCOVERED] {redis_slots.shown(nobodys)} are served by no node of the inventory "
+                    "that answers"
+                )
             self._serving = found
         return self._serving
 
@@ -65,7 +68,8 @@ class Sender:
             except (redis_server.RedisError, ValueError) as error:
                 if time.monotonic() > until:
                     raise Failed(
-                        f"{self.nodes.hosts.get(endpoint, 'nobody')} does not take its keys: {error}"
+                        f"[RESTORE_KEY_TRANSFER_FAILED] {self.nodes.hosts.get(endpoint, 'nobody')} does not take its "
+                        f"keys: {error}"
                     ) from error
                 self._serving = []
                 time.sleep(1)
@@ -87,7 +91,7 @@ class Sender:
             client = self.nodes.client(self.serving()[slot])
             one, other = (value.digest(each.execute_command, key) for each in (source, client))
             if one != other and one and value.digest(source.execute_command, key) == one:
-                raise Failed(f"{key} is another value than that of the backup")
+                raise Failed(f"[RESTORE_VALUE_MISMATCH] {key} is another value than that of the backup")
 
     def functions(self, source) -> None:
         """Have each primary know the functions of the backup, and no others. Before 7.0 there are none."""

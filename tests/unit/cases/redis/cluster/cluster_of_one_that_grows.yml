@@ -7,9 +7,9 @@ servers:
   r5: {epoch: 0, slots: [], of: null, knows: []}
   r6: {epoch: 0, slots: [], of: null, knows: []}
 steps:
-  - make r2, r3, r4, r5, r6 known to r1
-  - make r4 a replica of r1
-  - make r5 a replica of r2
-  - make r6 a replica of r3
-  - move 5461 slots (5462-10922) from r1 to r2
-  - move 5461 slots (10923-16383) from r1 to r3
+  - [CLUSTER_MEET, [r2, r3, r4, r5, r6, r1]]
+  - [CLUSTER_REPLICATE, [r4, r1]]
+  - [CLUSTER_REPLICATE, [r5, r2]]
+  - [CLUSTER_REPLICATE, [r6, r3]]
+  - [CLUSTER_MIGRATE_SLOTS, 5461, 5462-10922, [r1, r2]]
+  - [CLUSTER_MIGRATE_SLOTS, 5461, 10923-16383, [r1, r3]]

@@ -6,6 +6,6 @@ servers:
   r4: {of: null, epoch: 9, slots: [0-5460]}
   r7: {knows: [], machine: m4}
 steps:
-  - make r7 known to r2
-  - make r7 a replica of r4
-  - forget r1 (r1)
+  - [CLUSTER_MEET, [r7, r2]]
+  - [CLUSTER_REPLICATE, [r7, r4]]
+  - [CLUSTER_FORGET_NODE, r1, r1]

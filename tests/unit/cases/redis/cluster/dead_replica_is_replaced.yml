@@ -3,6 +3,6 @@ servers:
   r6: {up: false}
   r7: {knows: [], machine: m4}
 steps:
-  - make r7 known to r1
-  - make r7 a replica of r3
-  - forget r6 (r6)
+  - [CLUSTER_MEET, [r7, r1]]
+  - [CLUSTER_REPLICATE, [r7, r3]]
+  - [CLUSTER_FORGET_NODE, r6, r6]

@@ -6,10 +6,10 @@ servers:
   r5: {epoch: 5, slots: [], of: null, knows: []}
   r6: {epoch: 6, slots: [], of: null, knows: []}
 steps:
-  - let r1 serve 1 slot (5461)
-  - let r2 serve 5461 slots (5462-10922)
-  - let r3 serve 5461 slots (10923-16383)
-  - make r2, r3, r4, r5, r6 known to r1
-  - make r4 a replica of r1
-  - make r5 a replica of r2
-  - make r6 a replica of r3
+  - [CLUSTER_ASSIGN_SLOTS, r1, 1, 5461]
+  - [CLUSTER_ASSIGN_SLOTS, r2, 5461, 5462-10922]
+  - [CLUSTER_ASSIGN_SLOTS, r3, 5461, 10923-16383]
+  - [CLUSTER_MEET, [r2, r3, r4, r5, r6, r1]]
+  - [CLUSTER_REPLICATE, [r4, r1]]
+  - [CLUSTER_REPLICATE, [r5, r2]]
+  - [CLUSTER_REPLICATE, [r6, r3]]

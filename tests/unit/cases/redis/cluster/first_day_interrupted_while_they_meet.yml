@@ -7,7 +7,7 @@ servers:
   r5: {epoch: 5, of: null, knows: []}
   r6: {epoch: 6, of: null, knows: []}
 steps:
-  - make r1, r3, r4, r5, r6 known to r2
-  - make r4 a replica of r1
-  - make r5 a replica of r2
-  - make r6 a replica of r3
+  - [CLUSTER_MEET, [r1, r3, r4, r5, r6, r2]]
+  - [CLUSTER_REPLICATE, [r4, r1]]
+  - [CLUSTER_REPLICATE, [r5, r2]]
+  - [CLUSTER_REPLICATE, [r6, r3]]

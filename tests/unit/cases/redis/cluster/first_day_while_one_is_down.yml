@@ -1,4 +1,4 @@
-refused: feed is made only when all of its nodes answer. r4 does not answer
+refused: [CLUSTER_NODE_UNREACHABLE, feed, r4]
 servers:
   r1: {epoch: 0, slots: [], of: null, knows: []}
   r2: {epoch: 0, slots: [], of: null, knows: []}

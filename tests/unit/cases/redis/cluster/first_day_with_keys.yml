@@ -1,4 +1,4 @@
-refused: r1 holds 1 keys and is no member of feed
+refused: [CLUSTER_JOINING_NODE_HAS_KEYS, r1, 1, feed]
 loses_data: true
 servers:
   r1: {epoch: 0, slots: [], knows: [], keys: {100: [a]}}

@@ -5,4 +5,4 @@ servers:
   r2: {knows: [r1, r3, r4, r5, r6]}
   r7: {up: false, of: r1}
 steps:
-  - forget r7 (r7)
+  - [CLUSTER_FORGET_NODE, r7, r7]

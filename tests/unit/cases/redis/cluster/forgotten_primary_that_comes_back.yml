@@ -1,5 +1,5 @@
 # r4 has taken over, and clients have written there since
-refused: r1 holds 2 keys and is no member of feed. joining would drop them
+refused: [CLUSTER_JOINING_NODE_HAS_KEYS, r1, 2, feed]
 loses_data: true
 servers:
   r1: {keys: {100: [a, b]}}

@@ -7,4 +7,4 @@ servers:
   r5: {knows: [r2, r3, r4, r6]}
   r6: {knows: [r2, r3, r4, r5]}
 steps:
-  - make r1 known to r2
+  - [CLUSTER_MEET, [r1, r2]]

@@ -5,4 +5,4 @@ servers:
   r4: {knows: [r1, r2, r3, r5]}
   r5: {knows: [r1, r2, r3, r4]}
 steps:
-  - make r6 known to r1
+  - [CLUSTER_MEET, [r6, r1]]

@@ -6,7 +6,7 @@ servers:
   r8: {of: r1, machine: m4}
   r4: {of: r7}
 steps:
-  - move 1 slot (16383) from r3 to r7
-  - move 1366 slots (9557-10922) from r2 to r7
-  - move 1364 slots (15019-16382) from r3 to r7
-  - move 365 slots (4096-4460) from r1 to r7
+  - [CLUSTER_MIGRATE_SLOTS, 1, 16383, [r3, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 1366, 9557-10922, [r2, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 1364, 15019-16382, [r3, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 365, 4096-4460, [r1, r7]]

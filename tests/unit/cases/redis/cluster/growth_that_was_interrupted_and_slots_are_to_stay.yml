@@ -5,4 +5,4 @@ servers:
   r8: {of: r1, machine: m4}
   r4: {of: r7}
 steps:
-  - close 1 slot (16383) at r7
+  - [CLUSTER_CLOSE_SLOTS, 1, 16383, r7]

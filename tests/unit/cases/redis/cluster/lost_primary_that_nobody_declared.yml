@@ -1,4 +1,4 @@
-refused: were served by a node that was at 192.0.2.3 port 6379, which is gone, and no replica has them
+refused: [CLUSTER_SHARD_LOST, 192.0.2.3, 6379]
 loses_data: true
 strangers: [[r3, 192.0.2.3 6379, true, 10923-16383]]
 want: {nodes: [r1, r2, r4, r5]}

@@ -2,4 +2,4 @@
 servers:
   r7: {host: '', up: false, of: r1}
 steps:
-  - forget one without an address (r7)
+  - [CLUSTER_FORGET_NODE, r7]

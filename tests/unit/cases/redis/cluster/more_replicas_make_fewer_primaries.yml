@@ -8,8 +8,8 @@ servers:
   r9: {of: r1, machine: m4}
   r10: {of: r2, machine: m5}
 steps:
-  - move 1366 slots (12288-13653) from r7 to r1
-  - move 1365 slots (13654-15018) from r7 to r2
-  - move 1365 slots (15019-16383) from r7 to r3
-  - make r7 a replica of r3
-  - make r8 a replica of r1
+  - [CLUSTER_MIGRATE_SLOTS, 1366, 12288-13653, [r7, r1]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 13654-15018, [r7, r2]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 15019-16383, [r7, r3]]
+  - [CLUSTER_REPLICATE, [r7, r3]]
+  - [CLUSTER_REPLICATE, [r8, r1]]

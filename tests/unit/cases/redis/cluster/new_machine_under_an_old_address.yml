@@ -5,6 +5,6 @@ servers:
   old: {host: r1, up: false, of: r4}
   r4: {of: null, epoch: 9, slots: [0-5460]}
 steps:
-  - make r1 known to r2
-  - make r1 a replica of r4
-  - forget r1 (old)
+  - [CLUSTER_MEET, [r1, r2]]
+  - [CLUSTER_REPLICATE, [r1, r4]]
+  - [CLUSTER_FORGET_NODE, r1, old]

@@ -1,4 +1,4 @@
-refused: r6 belongs to another cluster, of 192.0.2.10 6379, 192.0.2.11 6379
+refused: [CLUSTER_FOREIGN_NODE, r6, 192.0.2.10 6379, 192.0.2.11 6379]
 servers:
   r1: {knows: [r2, r3, r4, r5]}
   r2: {knows: [r1, r3, r4, r5]}

@@ -1,4 +1,4 @@
-refused: r6 holds 1 keys and is no member of feed
+refused: [CLUSTER_JOINING_NODE_HAS_KEYS, r6, 1, feed]
 loses_data: true
 servers:
   r1: {knows: [r2, r3, r4, r5]}

@@ -2,4 +2,4 @@
 servers:
   r2: {marks: {100: [migrating, r3]}}
 steps:
-  - close 1 slot (100) at r2
+  - [CLUSTER_CLOSE_SLOTS, 1, 100, r2]

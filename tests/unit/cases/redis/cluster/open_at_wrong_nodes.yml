@@ -3,5 +3,5 @@ servers:
   r1: {marks: {100: [migrating, r3]}, keys: {100: [a]}}
   r2: {marks: {100: [importing, r3]}, keys: {100: [b]}}
 steps:
-  - close 1 slot (100) at r2
-  - move 1 slot (100) from r1 to r2
+  - [CLUSTER_CLOSE_SLOTS, 1, 100, r2]
+  - [CLUSTER_MIGRATE_SLOTS, 1, 100, [r1, r2]]

@@ -4,6 +4,6 @@ servers:
   r4: {of: null, epoch: 9, slots: [0-5460], keys: {100: [a, b]}}
   r2: {marks: {100: [importing, r1]}, keys: {100: [b, c]}}
 steps:
-  - close 1 slot (100) at r2
-  - move 1 slot (100) from r4 to r2
-  - hand the slots of r4 over to its replica r1
+  - [CLUSTER_CLOSE_SLOTS, 1, 100, r2]
+  - [CLUSTER_MIGRATE_SLOTS, 1, 100, [r4, r2]]
+  - [CLUSTER_FAILOVER, [r4, r1]]

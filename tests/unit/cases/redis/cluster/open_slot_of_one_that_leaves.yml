@@ -5,7 +5,7 @@ servers:
   r2: {marks: {100: [importing, r1]}, keys: {100: [b, c]}}
   r7: {of: r2, machine: m4}
 steps:
-  - move 1 slot (100) from r1 to r2
-  - hand the slots of r1 over to its replica r4
-  - make r7 a replica of r4
-  - hand the slots of r4 over to its replica r7
+  - [CLUSTER_MIGRATE_SLOTS, 1, 100, [r1, r2]]
+  - [CLUSTER_FAILOVER, [r1, r4]]
+  - [CLUSTER_REPLICATE, [r7, r4]]
+  - [CLUSTER_FAILOVER, [r4, r7]]

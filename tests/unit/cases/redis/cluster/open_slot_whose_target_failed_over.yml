@@ -4,5 +4,5 @@ servers:
   r2: {of: r5}
   r5: {of: null, epoch: 9, slots: [5461-10922], keys: {100: [b, c]}}
 steps:
-  - move the keys of 1 slot (100) that r5 has back to r1
-  - hand the slots of r5 over to its replica r2
+  - [CLUSTER_RETURN_KEYS, 1, 100, [r5, r1]]
+  - [CLUSTER_FAILOVER, [r5, r2]]

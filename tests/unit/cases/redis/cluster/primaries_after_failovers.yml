@@ -3,4 +3,4 @@ servers:
   r1: {of: r4}
   r4: {of: null, epoch: 9, slots: [0-5460]}
 steps:
-  - hand the slots of r4 over to its replica r1
+  - [CLUSTER_FAILOVER, [r4, r1]]

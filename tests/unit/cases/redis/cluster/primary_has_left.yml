@@ -4,5 +4,5 @@ servers:
   r4: {of: null, epoch: 9, slots: [0-5460]}
   r7: {of: r4, machine: m4}
 steps:
-  - forget r1 (r1)
-  - hand the slots of r4 over to its replica r7
+  - [CLUSTER_FORGET_NODE, r1, r1]
+  - [CLUSTER_FAILOVER, [r4, r7]]

@@ -1,4 +1,4 @@
-refused: 5461 slots \(0-5460\) of feed were served by r1, which is gone, and no replica has them
+refused: [CLUSTER_SHARD_LOST, 5461, 0-5460, feed, r1]
 loses_data: true
 want: {nodes: [r2, r3, r4, r5, r6, r7], leaving: [r1]}
 servers:

@@ -2,4 +2,4 @@
 servers:
   r4: {of: null}
 steps:
-  - make r4 a replica of r1
+  - [CLUSTER_REPLICATE, [r4, r1]]

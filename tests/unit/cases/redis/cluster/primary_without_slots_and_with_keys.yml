@@ -1,4 +1,4 @@
-refused: r4 serves no slots and has 2 keys
+refused: [CLUSTER_ORPHANED_KEYS, r4, 2]
 loses_data: true
 servers:
   r4: {of: null, keys: {100: [a, b]}}

@@ -3,4 +3,4 @@ servers:
   r6: {up: false, failed: false}
   r7: {of: r3, machine: m1}
 steps:
-  - forget r6 (r6)
+  - [CLUSTER_FORGET_NODE, r6, r6]

@@ -6,5 +6,5 @@ servers:
   r5: {zone: c, machine: m5}
   r6: {zone: b, machine: m6}
 steps:
-  - make r4 a replica of r3
-  - make r6 a replica of r1
+  - [CLUSTER_REPLICATE, [r4, r3]]
+  - [CLUSTER_REPLICATE, [r6, r1]]

@@ -1,4 +1,4 @@
 servers:
   r4: {of: r5}
 steps:
-  - make r4 a replica of r1
+  - [CLUSTER_REPLICATE, [r4, r1]]

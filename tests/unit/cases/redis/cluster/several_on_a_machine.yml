@@ -12,15 +12,15 @@ servers:
   r9: {epoch: 0, slots: [], of: null, knows: [], machine: m3}
   r10: {epoch: 0, slots: [], of: null, knows: [], machine: m3}
 steps:
-  - give r1, r2, r3, r4, r5, r6, r7, r8, r9, r10 an epoch each
-  - let r1 serve 3277 slots (0-3276)
-  - let r2 serve 3277 slots (9831-13107)
-  - let r5 serve 3277 slots (3277-6553)
-  - let r6 serve 3276 slots (13108-16383)
-  - let r8 serve 3277 slots (6554-9830)
-  - make r2, r3, r4, r5, r6, r7, r8, r9, r10 known to r1
-  - make r3 a replica of r5
-  - make r4 a replica of r8
-  - make r7 a replica of r1
-  - make r9 a replica of r2
-  - make r10 a replica of r6
+  - [CLUSTER_SET_EPOCHS, r1, r2, r3, r4, r5, r6, r7, r8, r9, r10]
+  - [CLUSTER_ASSIGN_SLOTS, r1, 3277, 0-3276]
+  - [CLUSTER_ASSIGN_SLOTS, r2, 3277, 9831-13107]
+  - [CLUSTER_ASSIGN_SLOTS, r5, 3277, 3277-6553]
+  - [CLUSTER_ASSIGN_SLOTS, r6, 3276, 13108-16383]
+  - [CLUSTER_ASSIGN_SLOTS, r8, 3277, 6554-9830]
+  - [CLUSTER_MEET, [r2, r3, r4, r5, r6, r7, r8, r9, r10, r1]]
+  - [CLUSTER_REPLICATE, [r3, r5]]
+  - [CLUSTER_REPLICATE, [r4, r8]]
+  - [CLUSTER_REPLICATE, [r7, r1]]
+  - [CLUSTER_REPLICATE, [r9, r2]]
+  - [CLUSTER_REPLICATE, [r10, r6]]

@@ -6,6 +6,6 @@ servers:
   r7: {epoch: 7, slots: [12288-16383], machine: m4}
   r8: {of: r7, machine: m5}
 steps:
-  - move 1366 slots (12288-13653) from r7 to r1
-  - move 1365 slots (13654-15018) from r7 to r2
-  - move 1365 slots (15019-16383) from r7 to r3
+  - [CLUSTER_MIGRATE_SLOTS, 1366, 12288-13653, [r7, r1]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 13654-15018, [r7, r2]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 15019-16383, [r7, r3]]

@@ -7,5 +7,5 @@ servers:
   r7: {epoch: 7, slots: [12288-16383], machine: m4}
   r8: {of: r7, machine: m5}
 steps:
-  - move 4000 slots (12288-16287) from r7 to r2
-  - move 96 slots (16288-16383) from r7 to r3
+  - [CLUSTER_MIGRATE_SLOTS, 4000, 12288-16287, [r7, r2]]
+  - [CLUSTER_MIGRATE_SLOTS, 96, 16288-16383, [r7, r3]]

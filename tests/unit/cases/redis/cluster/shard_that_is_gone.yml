@@ -1,4 +1,4 @@
-refused: 5461 slots \(0-5460\) of feed were served by a node that was at 192.0.2.1 port 6379, which is gone
+refused: [CLUSTER_SHARD_LOST, 5461, 0-5460, feed, 192.0.2.1, 6379]
 loses_data: true
 servers:
   r1: {epoch: 0, slots: [], knows: []}

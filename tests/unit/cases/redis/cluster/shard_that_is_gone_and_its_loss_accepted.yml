@@ -3,6 +3,6 @@ servers:
   r1: {epoch: 0, slots: [], knows: []}
   r4: {of: null, epoch: 0, knows: []}
 steps:
-  - let r1 serve 5461 slots (0-5460)
-  - make r1, r4 known to r2
-  - make r4 a replica of r1
+  - [CLUSTER_ASSIGN_SLOTS, r1, 5461, 0-5460]
+  - [CLUSTER_MEET, [r1, r4, r2]]
+  - [CLUSTER_REPLICATE, [r4, r1]]

@@ -3,9 +3,9 @@ servers:
   r7: {knows: [], machine: m4}
   r8: {knows: [], machine: m4}
 steps:
-  - make r7, r8 known to r1
-  - make r8 a replica of r1
-  - make r4 a replica of r7
-  - move 1366 slots (9557-10922) from r2 to r7
-  - move 1365 slots (15019-16383) from r3 to r7
-  - move 1365 slots (4096-5460) from r1 to r7
+  - [CLUSTER_MEET, [r7, r8, r1]]
+  - [CLUSTER_REPLICATE, [r8, r1]]
+  - [CLUSTER_REPLICATE, [r4, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 1366, 9557-10922, [r2, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 15019-16383, [r3, r7]]
+  - [CLUSTER_MIGRATE_SLOTS, 1365, 4096-5460, [r1, r7]]

@@ -3,6 +3,6 @@ servers:
   r7: {knows: [], machine: m4}
   r8: {knows: [], machine: m4}
 steps:
-  - make r7, r8 known to r1
-  - make r8 a replica of r1
-  - make r4 a replica of r7
+  - [CLUSTER_MEET, [r7, r8, r1]]
+  - [CLUSTER_REPLICATE, [r8, r1]]
+  - [CLUSTER_REPLICATE, [r4, r7]]

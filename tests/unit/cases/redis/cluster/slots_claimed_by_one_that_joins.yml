@@ -7,5 +7,5 @@ servers:
   r5: {knows: [r1, r2, r3, r4]}
   r6: {of: null, epoch: 0, slots: [0-99], knows: []}
 steps:
-  - make r6 known to r1
-  - make r6 a replica of r3
+  - [CLUSTER_MEET, [r6, r1]]
+  - [CLUSTER_REPLICATE, [r6, r3]]

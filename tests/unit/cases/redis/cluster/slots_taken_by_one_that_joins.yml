@@ -1,5 +1,5 @@
 # the later claim wins when they meet, and who has the keys drops them
-refused: r6 is no member of feed and has the latest claim to 100 slots \(0-99\)
+refused: [CLUSTER_SLOT_OWNERSHIP_CONFLICT, r6, feed, 100, 0-99]
 loses_data: true
 servers:
   r1: {knows: [r2, r3, r4, r5]}

@@ -2,4 +2,4 @@
 servers:
   r1: {slots: [0-5000], keys: {5100: [a]}}
 steps:
-  - let r1 serve 460 slots (5001-5460)
+  - [CLUSTER_ASSIGN_SLOTS, r1, 460, 5001-5460]

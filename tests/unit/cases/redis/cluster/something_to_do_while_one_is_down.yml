@@ -1,4 +1,4 @@
-refused: feed is changed only when all of its nodes answer. r4 does not answer
+refused: [CLUSTER_NODE_UNREACHABLE, feed, r4]
 servers:
   r4: {up: false}
   r5: {of: null}

@@ -1,4 +1,4 @@
 servers:
   r4: {of: r2, machine: m3}
 steps:
-  - make r5 a replica of r1
+  - [CLUSTER_REPLICATE, [r5, r1]]

@@ -1,2 +1,2 @@
 want: {me: f2}
-idle: feed1 does it
+idle: [RESTORE_ON_OTHER_HOST, feed1]

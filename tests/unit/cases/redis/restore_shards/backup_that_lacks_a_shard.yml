@@ -1,2 +1,2 @@
 want: {snapshot: {lacks: [8192-16383]}}
-refused: backup 6b0ac240 lacks 8192 slots (8192-16383); write another one
+refused: [RESTORE_BACKUP_INCOMPLETE, 6b0ac240, 8192, 8192-16383]

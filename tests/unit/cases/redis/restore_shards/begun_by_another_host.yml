@@ -1,2 +1,2 @@
 have: {closed: true}
-idle: a restore that another host has begun is not finished
+idle: [RESTORE_UNFINISHED_ON_OTHER_HOST]

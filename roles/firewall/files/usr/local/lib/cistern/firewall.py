@@ -58,7 +58,7 @@ def check(strangers, path):
     lines = run("ss", "-Htn", "state", "established", capture_output=True, check=True).stdout.splitlines()
     found = refused(read(path), lines) if strangers == "refuse" else []
     for address, port in found:
-        print(f"{address} is connected to port {port} now and would be refused;", end=" ")
+        print(f"[FIREWALL_WOULD_BLOCK_CLIENT] {address} is connected to port {port} now and would be refused;", end=" ")
     if found:
         print("write it into firewall_allow, its host into the inventory, or firewall_strangers: drop")
     return bool(found)
@@ -108,7 +108,10 @@ def end_trial():
 
 def confirm():
     if not is_loaded():
-        print(f"The rules are not there any more: nobody confirmed them within {SECONDS} seconds, or they were changed")
+        print(
+            f"[FIREWALL_RULES_NOT_LOADED] The rules are not there any more: nobody confirmed them within {SECONDS} "
+            "seconds, or they were changed"
+        )
         return 1
     end_trial()
     write(CONFIRMED, read(RULES))
