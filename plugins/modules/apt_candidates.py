@@ -9,6 +9,7 @@ import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 
 DOCUMENTATION = r"""
 module: apt_candidates
@@ -79,7 +80,9 @@ def key_of(source):
     try:
         return open_url(source["key_url"], timeout=30).read().decode("utf-8", "surrogateescape")
     except OSError as error:
-        raise Missing(f"the key {source['key_url']} of {source['uri']} cannot be fetched: {error}") from error
+        raise Missing(
+            f"[APT_KEY_UNAVAILABLE] the key {source['key_url']} of {source['uri']} cannot be fetched: {error}"
+        ) from error
 
 
 def read_lists(folder, sources, keys):
@@ -125,9 +128,15 @@ def complaint(output, sources):
         about = [line for line in lines if source["uri"].rstrip("/") in line]
         if any(UNSIGNED.search(each) for each in about):
             key = source.get("key_url") or source["key"]
-            return f"the repository {source['uri']} is not signed by {key}: write the key that signs it ({about[0]})"
+            return (
+                f"[APT_SIGNATURE_INVALID] the repository {source['uri']} is not signed by {key}: "
+                f"write the key that signs it ({about[0]})"
+            )
         if about:
-            return f"the repository {source['uri']}, suite {source['suite']}, cannot be read: {about[0]}"
+            return (
+                f"[APT_REPOSITORY_UNREADABLE] the repository {source['uri']}, suite {source['suite']}, "
+                f"cannot be read: {about[0]}"
+            )
     return "; ".join(lines) or output.strip()
 
 
@@ -146,10 +155,10 @@ def chosen(options, package, sources):
         return f"{name}={fits[0]}"
     where = " and ".join(f"{source['uri']} ({source['suite']})" for source in sources)
     if found:
-        raise Missing(f"{where} has no {name} of version {prefix}; it has {', '.join(found)}")
+        raise Missing(f"[APT_VERSION_UNAVAILABLE] {where} has no {name} of version {prefix}; it has {', '.join(found)}")
     known = apt("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['like'])}[\d.-]*", each))
-    raise Missing(f"{where} has no {name}; it has {', '.join(names) or 'nothing like it'}")
+    raise Missing(f"[APT_PACKAGE_UNAVAILABLE] {where} has no {name}; it has {', '.join(names) or 'nothing like it'}")
 
 
 def main():
@@ -162,12 +171,12 @@ def main():
         options = read_lists(folder, sources, keys)
         install = [chosen(options, package, sources) for package in module.params["packages"]]
     except Missing as error:
-        module.fail_json(msg=f"Nothing was changed: {error}.")
+        module.fail_json(msg=with_context("Nothing was changed", with_default("[APT_UPDATE_FAILED]", f"{error}.")))
     finally:
         shutil.rmtree(folder)
     files = [{"path": source["key_path"], "content": keys[source["name"]], **KEY} for source in sources]
     has = apt("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
-    steps = [f"install {each.replace('=', ' ')}" for each in install if each not in has]
+    steps = [f"[APT_INSTALL] install {each.replace('=', ' ')}" for each in install if each not in has]
     module.exit_json(changed=False, install=install, key_files=files, steps=steps)
 
 

@@ -57,13 +57,16 @@ def main():
     closed = [text for file in changed if (text := folders.closed_to(file["path"], file["owner"]))]
     if closed:
         module.fail_json(
-            msg=f"Nothing was written: {'; '.join(closed)}. Let it pass (chmod o+x), or write another path."
+            msg=(
+                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(closed)}. Let it pass (chmod o+x), "
+                "or write another path."
+            )
         )
     try:
         for file in changed if not module.check_mode else []:
             files.write(file)
     except (OSError, KeyError) as error:
-        module.fail_json(msg=f"{file['path']} cannot be written: {error}")
+        module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")
     module.exit_json(
         changed=bool(changed),
         written=[file["path"] for file in changed],

@@ -14,13 +14,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files
 DAY = 24 * 3600
 # X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED of OpenSSL; Python names the first from 3.10 on
 PARTIAL_CHAIN, HAS_EXPIRED = 0x80000, 10
-LOST = "its CA is not on the controller"
-OTHER_CA = "its certificate is of another CA"
+LOST = "[TLS_CA_MISSING] its CA is not on the controller"
+OTHER_CA = "[TLS_CERT_OTHER_CA] its certificate is of another CA"
 # who trusts the others alone reaches it no more, a run neither
-LEFT = "its certificate is of a CA that is trusted no more"
-ROTATED = "a new one is asked for"
-NONE = "it has none"
-OTHER_KEY = "its certificate is of another key"
+LEFT = "[TLS_CERT_UNTRUSTED] its certificate is of a CA that is trusted no more"
+ROTATED = "[TLS_CERT_ROTATION_REQUESTED] a new one is asked for"
+NONE = "[TLS_CERT_MISSING] it has none"
+OTHER_KEY = "[TLS_CERT_KEY_MISMATCH] its certificate is of another key"
 
 
 class Pair(typing.TypedDict):
@@ -77,7 +77,7 @@ def _why_another(tls):
         if _read(tls["certificate"]) == tls["certificate_content"]:
             return ""
         stays = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
-        return "another one lies on the controller" if stays else OTHER_CA
+        return "[TLS_CERT_REISSUED] another one lies on the controller" if stays else OTHER_CA
     return _judged(tls, tls, tls["names"])
 
 
@@ -147,13 +147,14 @@ def _why(certificate, key, stamps, authority, days_left, names, common_name):
         # not by the CA of now: one that is trusted beside it is on its way out
         shown = _shown(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
-        return "its certificate has ended" if error.verify_code == HAS_EXPIRED else OTHER_CA
+        return "[TLS_CERT_EXPIRED] its certificate has ended" if error.verify_code == HAS_EXPIRED else OTHER_CA
     if ssl.cert_time_to_seconds(shown["notAfter"]) < time.time() + days_left * DAY:
-        return f"its certificate ends within {days_left} days"
+        return f"[TLS_CERT_EXPIRING] its certificate ends within {days_left} days"
     if common_name and shown["subject"] != ((("commonName", common_name),),):
-        return f"its certificate is not that of {common_name}"
+        return f"[TLS_CERT_WRONG_COMMON_NAME] its certificate is not that of {common_name}"
     named = {_plain(name) for _kind, name in shown.get("subjectAltName", ())}
-    return next((f"its certificate does not name {name}" for name in names if _plain(name) not in named), "")
+    missing = [name for name in names if _plain(name) not in named]
+    return f"[TLS_CERT_NAME_MISMATCH] its certificate does not name {missing[0]}" if missing else ""
 
 
 def _is_trusted(certificate, key, authorities):
@@ -234,7 +235,7 @@ def _read(path):
 def install(tls: Certificate, user):
     """Put the new key and its certificate in place, one right after the other: connections are made all the time."""
     if not tls["certificate_content"]:
-        raise RuntimeError("the CA has given none")
+        raise RuntimeError("[TLS_CERT_NOT_SIGNED] the CA has given none")
     attributes = {"owner": user, "group": user}
     with open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}

@@ -3,6 +3,8 @@
 A module observes, plans, and hands the steps to converge(); what it does in check mode is the same without taking one.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
+
 
 def each(apply, describe, failures=(OSError, RuntimeError)):
     """Return what takes steps one by one; a RuntimeError says at which one of them it failed, and why."""
@@ -12,7 +14,8 @@ def each(apply, describe, failures=(OSError, RuntimeError)):
             try:
                 apply(step)
             except failures as error:
-                raise RuntimeError(f"{describe(step)}: {error}") from error
+                cause = with_default("[HOST_STEP_FAILED]", error)
+                raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
 
     return take
 
@@ -31,4 +34,6 @@ def settled(module, left, describe, result):
     """Fail the module if steps are left after a run: something else sets the value too, or undoes it."""
     if left:
         sentences = "; ".join(map(describe, left))
-        module.fail_json(msg=f"After the run this still differs: {sentences}", **{"changed": True, **result})
+        module.fail_json(
+            msg=f"[HOST_NOT_CONVERGED] After the run this still differs: {sentences}", **{"changed": True, **result}
+        )

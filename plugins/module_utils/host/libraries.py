@@ -16,7 +16,8 @@ def lacking(names, packages):
     if not missing:
         return []
     return [
-        f"ansible_python_interpreter: {sys.executable} cannot import {' and '.join(missing)}, and what apt installs "
+        "[HOST_PYTHON_LIBRARY_MISSING] ansible_python_interpreter: "
+        f"{sys.executable} cannot import {' and '.join(missing)}, and what apt installs "
         f"({', '.join(packages)}) does not reach it; write {SYSTEM}, or install {' and '.join(missing)} there"
     ]
 

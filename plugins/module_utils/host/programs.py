@@ -28,7 +28,7 @@ class Programs:
     def run(self, verb, request=None):
         """Run a verb and return its result; raises Refused with its sentence where it fails."""
         if not os.path.isdir(self.state):
-            raise Refused(f"there is no {self.state}; run playbooks/{self._playbook} first")
+            raise Refused(f"[BACKUP_NOT_INSTALLED] there is no {self.state}; run playbooks/{self._playbook} first")
         while True:
             mine, found = self._once(verb, request)
             if mine:
@@ -56,7 +56,7 @@ class Programs:
         if found and not found["ok"]:
             raise Refused(found["text"])
         if why or not found:
-            raise Refused(why or f"{unit} left no result; see journalctl -u {unit}")
+            raise Refused(why or f"[BACKUP_JOB_NO_RESULT] {unit} left no result; see journalctl -u {unit}")
         return True, found
 
     def _wait_ended(self, unit):
@@ -84,7 +84,7 @@ class Programs:
     def copy(self, path, name):
         """Leave a copy of a file for a program; raises Refused where it would not fit."""
         if shutil.disk_usage(self.state).free < os.path.getsize(path) + SPARE:
-            raise Refused(f"{self.state} has no room for a copy of {path}")
+            raise Refused(f"[BACKUP_NO_SPACE] {self.state} has no room for a copy of {path}")
         with open(path, "rb") as source, self._written(name) as file:
             shutil.copyfileobj(source, file)
 

@@ -146,4 +146,4 @@ def do(verb, *units):
         message += "\n" + last_words(units[0])
     if rested:
         _systemctl("stop", *units)
-    raise RuntimeError(f"systemctl {verb} {' '.join(units)} failed: {message}")
+    raise RuntimeError(f"[UNIT_SYSTEMCTL_FAILED] systemctl {verb} {' '.join(units)} failed: {message}")

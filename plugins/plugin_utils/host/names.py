@@ -49,14 +49,16 @@ def _unknown(target, answers):
         if answer["why"] == SLOW:
             yield (
                 False,
-                f"{target['label']}: the resolver of {host} gives {answer['why']} for {target['name']}, which holds up "
+                f"[HOST_DNS_TIMEOUT] {target['label']}: the resolver of {host} gives {answer['why']} for "
+                f"{target['name']}, which holds up "
                 f"servers and runs; write {target['variable']} as an address, or put the name into its /etc/hosts",
                 [host],
             )
         elif not answer["addresses"]:
             yield (
                 True,
-                f"{target['label']}: {host} cannot resolve {target['name']} ({answer['why']}); write "
+                f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}); "
+                "write "
                 f"{target['variable']}: {_address(target, answers)} for {target['host']}, or make the name known to "
                 f"{host}, in DNS or in /etc/hosts",
                 [host],
@@ -70,17 +72,19 @@ def _loopback(target, answers, observed):
         if not local:
             continue
         where = " (/etc/hosts)" if answer["in_hosts"] else ""
-        out = "take the line out of /etc/hosts" if answer["in_hosts"] else "have its resolver say so too"
+        edit_hosts = "take the line out of /etc/hosts" if answer["in_hosts"] else ""
         if observed[host]["machine"] != target["machine"]:
             text = f"{host} resolves {target['name']}, which is {target['host']}, to its own {local[0]}{where}"
-            yield True, f"{target['label']}: {text}; {out.replace('say so too', 'tell its address')}", [host]
+            out = edit_hosts or "have its resolver tell its address"
+            yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {out}", [host]
         elif target["shared"]:
             instead = _address(target, answers, observed)
-            out = out.replace("say so too", f"say {instead} too")
+            out = edit_hosts or f"have its resolver say {instead} too"
             yield (
                 # a server that listens everywhere is reached there too
                 not _listens(target, local[0], observed),
-                f"{target['label']}: {host} resolves its own name {target['name']} to {local[0]}{where}, where no "
+                f"[HOST_OWN_NAME_LOOPBACK] {target['label']}: {host} resolves its own name {target['name']} to "
+                f"{local[0]}{where}, where no "
                 f"other machine reaches it; write {target['variable']}: {instead}, or {out}",
                 [host],
             )
@@ -114,7 +118,8 @@ def _differing(target, answers, observed):
                 instead = _address({**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {})
                 yield (
                     True,
-                    f"{target['label']}: {text}; write {target['variable']}: {instead} for {target['host']}, or mend "
+                    f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}; write {target['variable']}: "
+                    f"{instead} for {target['host']}, or mend "
                     "the name, in DNS or in /etc/hosts",
                     hosts,
                 )
@@ -123,7 +128,8 @@ def _differing(target, answers, observed):
         text = " and ".join(f"{addresses} on {', '.join(hosts)}" for addresses, hosts in by_address.items())
         yield (
             False,
-            f"{target['label']}: {target['name']} is {text}; write {target['variable']} as an address, or make all of "
+            f"[HOST_NAME_INCONSISTENT] {target['label']}: {target['name']} is {text}; "
+            f"write {target['variable']} as an address, or make all of "
             "them know the same, in DNS or in /etc/hosts",
             sorted(answers),
         )
@@ -158,7 +164,8 @@ def _unheard(target, answers, observed):
         risk = "" if breaks else ", and a resolver may tell of it first"
         yield (
             bool(breaks),
-            f"{target['label']}: {host} resolves {target['name']} to {', '.join(answer['addresses'])}, and "
+            f"[HOST_NAME_NOT_BOUND] {target['label']}: {host} resolves {target['name']} to "
+            f"{', '.join(answer['addresses'])}, and "
             f"{target['host']} does not listen on {', '.join(deaf)}{risk}; write {target['variable']}: {instead}, or "
             f"add {', '.join(deaf)} to {target['bind_variable']}",
             [host],

@@ -2,6 +2,7 @@
 
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
 
 # Commands by the series that brought them: of the core, then of what a server brings along as a built-in module.
@@ -90,13 +91,16 @@ def wrong_renames(lines: list[list[str]], series: Series) -> str | None:
     names = commands(series)
     for line in lines:
         if len(line) != 2:
-            return "must be a command and its new name, or '' to switch it off"
+            return "[REDIS_RENAME_MALFORMED] must be a command and its new name, or '' to switch it off"
         old, new = line[0].lower(), line[1].lower()
         if old not in names:
-            return f"renames {line[0]!r}, which is not a command of Redis {series[0]}.{series[1]} or is renamed already"
+            return (
+                f"[REDIS_RENAME_UNKNOWN_COMMAND] renames {line[0]!r}, "
+                f"which is not a command of Redis {series[0]}.{series[1]} or is renamed already"
+            )
         names.remove(old)
         if new in names:
-            return f"renames {line[0]!r} to a name that is taken"
+            return f"[REDIS_RENAME_NAME_TAKEN] renames {line[0]!r} to a name that is taken"
         if new:
             names.add(new)
     return None
@@ -108,13 +112,13 @@ def wrong_users(lines: list[list[str]], series: Series, channels: bool, modules:
     for line in lines:
         name = line[0] if line else ""
         if not name or re.search(r"[\s\0]", name):
-            return "must start with the user's name, without spaces"
+            return "[ACL_USER_NAME_INVALID] must start with the user's name, without spaces"
         if name in seen:
-            return f"names {name!r} twice"
+            return f"[ACL_USER_DUPLICATE] names {name!r} twice"
         seen.add(name)
         found = _Rules(series, channels, modules).wrong(line[1:])
         if found:
-            return f"of {name!r} {found}"
+            return with_prefix(f"of {name!r}", found)
     return None
 
 
@@ -149,13 +153,16 @@ class _Rules:
             return None
         if mark in "><":
             if mark == "<" and rest not in self.passwords:
-                return "takes a password away that is not there"
+                return "[ACL_PASSWORD_NOT_PRESENT] takes a password away that is not there"
             (self.passwords.add if mark == ">" else self.passwords.discard)(rest)
             return None
         if mark in "#!":
             fits = re.fullmatch(r"[0-9a-f]{64}", rest)
             if not fits or (mark == "!" and mark + rest not in self.passwords):
-                return "has a hash that is not 64 lower-case hexadecimal digits, or takes one away that is not there"
+                return (
+                    "[ACL_PASSWORD_HASH_INVALID] has a hash that is not 64 lower-case hexadecimal digits, "
+                    "or takes one away that is not there"
+                )
             (self.passwords.add if mark == "#" else self.passwords.discard)("!" + rest)
             return None
         if self.series >= (7, 0) and (mark == "(" or word == "clearselectors"):
@@ -167,12 +174,12 @@ class _Rules:
 
     def _selector(self, rule: str) -> str | None:
         if not rule.endswith(")"):
-            return "has a selector that is not closed"
+            return "[ACL_SELECTOR_UNCLOSED] has a selector that is not closed"
         inner = _Rules(self.series, False, self.modules)
         try:
             parts = split_arguments(rule[1:-1])
         except ValueError:
-            return "has a quote in a selector that is not closed"
+            return "[ACL_SELECTOR_QUOTE_UNCLOSED] has a quote in a selector that is not closed"
         return next((found for part in parts for found in [inner._rule(part)] if found), None)
 
     def _rule(self, rule: str) -> str | None:
@@ -189,18 +196,33 @@ class _Rules:
         keys = re.match(r"~|%(r|w|rw|wr)~", word) if self.series >= (7, 0) else re.match("~", word)
         if keys or (rule[:1] == "&" and self.series >= (6, 2)):
             if self.all_keys if keys else self.all_channels:
-                return f"has {rule!r} after all are allowed; write reset{'keys' if keys else 'channels'} before it"
-            return f"has {rule!r}, which must not contain spaces" if any(char in SPACES for char in rule) else None
+                return (
+                    f"[ACL_PATTERN_AFTER_WILDCARD] has {rule!r} after all are allowed; "
+                    f"write reset{'keys' if keys else 'channels'} before it"
+                )
+            return (
+                f"[ACL_PATTERN_HAS_SPACE] has {rule!r}, which must not contain spaces"
+                if any(char in SPACES for char in rule)
+                else None
+            )
         if rule[:1] in ("+", "-") and len(rule) > 1:
             return self._right(rule[0], word[1:])
-        return f"has {rule!r}, which is not a rule of ACLs in Redis {self.series[0]}.{self.series[1]}"
+        return (
+            f"[ACL_RULE_UNKNOWN] has {rule!r}, which is not a rule of ACLs in Redis {self.series[0]}.{self.series[1]}"
+        )
 
     def _right(self, sign: str, name: str) -> str | None:
         if name.startswith("@"):
             self.granted = sign == "+"
-            return None if name[1:] in CATEGORIES or self.modules else f"names {name!r}, which is not a category"
+            return (
+                None
+                if name[1:] in CATEGORIES or self.modules
+                else f"[ACL_CATEGORY_UNKNOWN] names {name!r}, which is not a category"
+            )
         command, bar, sub = name.partition("|")
-        unknown = f"names {name!r}, which is not a command of Redis {self.series[0]}.{self.series[1]}"
+        unknown = (
+            f"[ACL_COMMAND_UNKNOWN] names {name!r}, which is not a command of Redis {self.series[0]}.{self.series[1]}"
+        )
         if command not in commands(self.series, modules=True):
             # Names with a dot belong to modules, which may bring them.
             return None if self.modules and "." in command else unknown
@@ -209,7 +231,12 @@ class _Rules:
             return None
         if self.series < (7, 0):
             wrong = sign == "-" or not sub or (self.series < (6, 2) and self.granted)
-            return f"has {sign + name!r}: before Redis 7.0 a subcommand is only added, to no rights" if wrong else None
+            return (
+                f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}: before Redis 7.0 a subcommand is only added, "
+                "to no rights"
+                if wrong
+                else None
+            )
         late = name in SUBCOMMANDS_SINCE_72 and self.series < (7, 2)
         if command in SUBCOMMANDS:
             return unknown if late or sub not in SUBCOMMANDS[command].split() else None

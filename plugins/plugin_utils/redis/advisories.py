@@ -51,11 +51,14 @@ def problems(host, buses=()):
     opened = opened_by_tls(facts)
     if opened and host.tls() != "off" and (not version or host.tls_found in ("off", "")):
         first = f"{upgrade} first" if version else OFFER
-        yield True, f"{label_of(host, 'redis_tls')}: {opened}; {first}", [host.name]
+        yield True, f"[TLS_VULNERABLE_REDIS] {label_of(host, 'redis_tls')}: {opened}; {first}", [host.name]
     elif found := open_in(version, facts.get("closed"), host.name in buses):
         each_text = "; ".join(f"{each['id']}: {each['what']}" for each in found)
         fix = BUS if all(each["needs"] == PEER for each in found) else upgrade
-        text = f"{name} {version} has holes that were known on {load()['date']} ({each_text}); {fix}"
+        text = (
+            f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has holes that were known on {load()['date']} "
+            f"({each_text}); {fix}"
+        )
         yield False, text, [host.name]
 
 

@@ -3,6 +3,7 @@
 import posixpath
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import unfit_for_backups, within
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import SHORTEST_PASSWORD, integer, label_of
@@ -45,42 +46,54 @@ def problems(instance):
     where = label_of(instance, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
-            yield f"{where}: has no {key}"
+            yield f"[VAR_MISSING_KEY] {where}: has no {key}"
     if isinstance(declared.get("repository"), str) and declared["repository"]:
-        yield from (f"{where}: {text}" for text in _repository(declared, instance))
+        yield from (with_context(where, text) for text in _repository(declared, instance))
     password = declared.get("password")
     if isinstance(password, str) and 0 < len(password) < SHORTEST_PASSWORD:
-        yield f"{where}: password has {len(password)} characters; write at least {SHORTEST_PASSWORD}"
+        yield (
+            f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters; "
+            f"write at least {SHORTEST_PASSWORD}"
+        )
     if isinstance(password, str) and re.search(r"[\n\r\0]", password):
-        yield f"{where}: password has a line break; write it on one line"
-    yield from (f"{where}: {text}" for text in [*_environment(declared), *_times(declared), *_keep(declared)])
+        yield f"[VAR_LINE_BREAK] {where}: password has a line break; write it on one line"
+    yield from (with_context(where, text) for text in [*_environment(declared), *_times(declared), *_keep(declared)])
 
 
 def _repository(declared, instance):
     repository = declared["repository"]
     if repository.startswith("/"):
-        yield from (f"repository: {text}" for text in unfit_for_backups(repository, instance.data_dir()))
+        yield from (with_context("repository", text) for text in unfit_for_backups(repository, instance.data_dir()))
     elif not repository.startswith(CARRIERS):
-        yield f"repository: must be an absolute path or begin with {', '.join(CARRIERS)}, not '{shown(repository)}'"
+        yield (
+            "[BACKUP_REPOSITORY_UNSUPPORTED] repository: must be an absolute path or begin with "
+            f"{', '.join(CARRIERS)}, not '{shown(repository)}'"
+        )
     elif re.search(r"[\s'\"]", repository):
-        yield "repository: has a blank or a quote"
+        yield "[BACKUP_PATH_INVALID_CHARACTER] repository: has a blank or a quote"
     if repository.startswith("sftp:"):
         if not _SFTP.fullmatch(repository):
-            yield f"repository: must be sftp:user@host:/path or sftp://user@host:port//path, not '{shown(repository)}'"
+            yield (
+                "[BACKUP_SFTP_ADDRESS_INVALID] repository: must be sftp:user@host:/path or "
+                f"sftp://user@host:port//path, not '{shown(repository)}'"
+            )
         for key in ("ssh_key", "known_hosts"):
             if not declared.get(key):
-                yield f"{key}: is missing, which sftp: needs: nobody types a password or confirms a host at night"
+                yield (
+                    f"[VAR_MISSING_KEY] {key}: is missing, which sftp: needs: "
+                    "nobody types a password or confirms a host at night"
+                )
 
 
 def _environment(declared):
     values = declared.get("environment")
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in COMPUTED:
-            yield f"environment: {name} is computed; write repository and password"
+            yield f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is computed; write repository and password"
         elif not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", str(name)):
-            yield f"environment: {name!r} is no name of a variable"
+            yield f"[BACKUP_ENVIRONMENT_NAME_INVALID] environment: {name!r} is no name of a variable"
         elif not isinstance(value, str):
-            yield f"environment: {name} must be text (in quotes)"
+            yield f"[VAR_WRONG_TYPE] environment: {name} must be text (in quotes)"
 
 
 def _times(declared):
@@ -89,7 +102,10 @@ def _times(declared):
         if key == "verify" and value == "":
             continue
         if isinstance(value, str) and not is_calendar(value):
-            yield f"{key}: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not '{value}'"
+            yield (
+                f"[VAR_INVALID_SCHEDULE] {key}: must be OnCalendar of systemd, such as hourly, "
+                f"daily or '*-*-* 03:15', not '{value}'"
+            )
 
 
 def _keep(declared):
@@ -98,9 +114,9 @@ def _keep(declared):
         return
     counts = {name: integer(count, 1) for name, count in keep.items()}
     for name in [name for name, count in counts.items() if count < 0]:
-        yield f"keep: {name} is {counts[name]}; write how many are kept"
+        yield f"[VAR_OUT_OF_RANGE] keep: {name} is {counts[name]}; write how many are kept"
     if not any(counts.values()):
-        yield "keep: keeps none; write at least one, such as {daily: 7}"
+        yield "[BACKUP_RETENTION_EMPTY] keep: keeps none; write at least one, such as {daily: 7}"
 
 
 def check(instances):
@@ -112,7 +128,8 @@ def check(instances):
         if any(each != written[0] for each in written):
             yield (
                 True,
-                f"deployment {name}: {NAME} differs between its hosts; write it once, into its group_vars",
+                f"[VAR_DIFFERS_BETWEEN_HOSTS] deployment {name}: {NAME} differs between its hosts; write it once, "
+                "into its group_vars",
                 hosts,
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
@@ -121,11 +138,15 @@ def check(instances):
     for name, (repository, hosts) in declared.items():
         for other in list(declared)[: list(declared).index(name)]:
             if within(paths[name], paths[other]) or within(paths[other], paths[name]):
-                text = f"deployments {other} and {name}: have one repository, {shown(repository)}; give each its own"
+                text = (
+                    f"[BACKUP_REPOSITORY_SHARED] deployments {other} and {name}: have one repository, "
+                    f"{shown(repository)}; give each its own"
+                )
                 yield True, text, [*declared[other][1], *hosts]
         if repository.startswith("/"):
             text = (
-                f"deployment {name}: {repository} is on the machines themselves, unless it is a mount from elsewhere: "
+                f"[BACKUP_REPOSITORY_LOCAL] deployment {name}: {repository} is on the machines themselves, "
+                "unless it is a mount from elsewhere: "
             )
             yield False, text + "what takes a machine takes its backups along", hosts
 

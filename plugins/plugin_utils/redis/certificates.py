@@ -53,7 +53,11 @@ def risks(hosts):
             by_folder.setdefault(host.authority, []).append(host.name)
         elif host.shown_by_clients() != "password":
             why = "no client is asked for a certificate while redis_tls is off; write redis_tls: required"
-            yield False, f"{label_of(host, 'redis_tls_clients')}: {why}, or leave this out", [host.name]
+            yield (
+                False,
+                f"[TLS_CLIENT_AUTH_INACTIVE] {label_of(host, 'redis_tls_clients')}: {why}, or leave this out",
+                [host.name],
+            )
     for folder, names in by_folder.items():
         for text in [*certificates.risks(folder, "redis_ca_dir"), *issued.unused(folder, names, "redis")]:
             yield False, text, names

@@ -3,6 +3,7 @@
 A server takes whatever is spelled rightly, and then nobody may come in any more, the next run neither. Pure.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import issued
 
 # What a Sentinel has in common with the instances that it watches.
@@ -22,21 +23,28 @@ def problems(instance):
     # servers take them in any case
     spoken = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
     if not spoken:
-        yield f"{instance.where(SHARED[0])[0]}: programs on hosts speak none of these; add TLSv1.2 or TLSv1.3"
+        yield (
+            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(SHARED[0])[0]}: programs on hosts speak none of these; "
+            "add TLSv1.2 or TLSv1.3"
+        )
     named = suites.split(":") if suites else []
     unknown = [name for name in named if name not in SUITES]
     if unknown:
         yield (
-            f"{instance.where(SHARED[2])[0]}: {unknown[0]} is no cipher of TLS 1.3; write some of {', '.join(SUITES)}, "
+            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(SHARED[2])[0]}: {unknown[0]} is no cipher of TLS 1.3; "
+            f"write some of {', '.join(SUITES)}, "
             "with a colon between them"
         )
     elif named and "TLSv1.3" in spoken and not {*named} & {*USUAL}:
         # TLS 1.2 beside it does not help: the version is agreed on first
-        yield f"{instance.where(SHARED[2])[0]}: usual clients offer none of these; add {USUAL[0]}"
+        yield (
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(SHARED[2])[0]}: usual clients offer none of these; "
+            f"add {USUAL[0]}"
+        )
     if ciphers:
         wrong = _wrong(ciphers, spoken == ["TLSv1.2"], bool(issued.certificate(instance.authority, instance.name)))
         if wrong:
-            yield f"{instance.where(SHARED[1])[0]}: {wrong}"
+            yield with_context(instance.where(SHARED[1])[0], wrong)
 
 
 def shared(instance):
@@ -54,12 +62,16 @@ def _wrong(ciphers, are_needed, of_somebody_else):
     try:
         context.set_ciphers(ciphers)
     except ssl.SSLError:
-        return "has no cipher of TLS 1.2; `openssl ciphers` lists them, and those of TLS 1.3 go into tls-ciphersuites"
+        return (
+            "[TLS_CIPHERS_UNKNOWN] has no cipher of TLS 1.2; `openssl ciphers` lists them, "
+            "and those of TLS 1.3 go into tls-ciphersuites"
+        )
     # a key that the toolkit makes is EC
     keys = ("auth-ecdsa", "auth-rsa") if of_somebody_else else ("auth-ecdsa",)
     common = {each["name"] for each in client.get_ciphers()}
     if are_needed and not [each for each in context.get_ciphers() if each["auth"] in keys and each["name"] in common]:
         return (
-            "no client shares one of these with keys that are EC; add ECDHE-ECDSA-AES256-GCM-SHA384, or allow TLSv1.3"
+            "[TLS_CIPHERS_UNUSABLE] no client shares one of these with keys that are EC; "
+            "add ECDHE-ECDSA-AES256-GCM-SHA384, or allow TLSv1.3"
         )
     return ""

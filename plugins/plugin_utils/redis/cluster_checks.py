@@ -5,6 +5,7 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
@@ -24,7 +25,7 @@ def problems(deployment, members, options):
     nodes, replicas = deployment["nodes"], deployment["replicas"]
     where = label_of(members[0], "redis_cluster_replicas")
     if replicas < 0:
-        yield True, f"{where}: must be 0 or more, not {replicas}"
+        yield True, f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {replicas}"
         return
     yield from _instances(deployment, members, options)
     wanted = placement.count(len(nodes), replicas)
@@ -32,7 +33,8 @@ def problems(deployment, members, options):
         need = FEWEST * (replicas + 1)
         yield (
             True,
-            f"{where}: {len(nodes)} instances with {_replicas(replicas)} of each primary make {wanted} "
+            f"[CLUSTER_TOO_FEW_PRIMARIES] {where}: {len(nodes)} instances with {_replicas(replicas)} of each "
+            f"primary make {wanted} "
             f"primaries, which cannot agree on a failover; have {need} instances or more, or write fewer replicas",
         )
         return
@@ -41,31 +43,37 @@ def problems(deployment, members, options):
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
             False,
-            "keeps nothing on disk (no save, no appendonly): a primary that starts again within cluster-node-timeout "
+            "[REDIS_PERSISTENCE_DISABLED] keeps nothing on disk (no save, no appendonly): "
+            "a primary that starts again within cluster-node-timeout "
             "comes back empty, and its replicas copy that; keep a save point",
         )
     for text in too_short(integer(settings.get("cluster-node-timeout"), SHORTEST_TIMEOUT)):
-        yield False, f"{members[0].where('cluster-node-timeout')[0]}: {text}"
+        yield False, with_context(members[0].where("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # with TLS, nobody joins without a certificate of its CA (clusterAcceptHandler in src/cluster.c)
     if ports and not redis_tls.links(deployment["tls"]):
         yield (
             False,
-            f"its bus has no password, so whoever reaches port {' or '.join(ports)} of a node can join and take slots; "
+            "[CLUSTER_BUS_UNPROTECTED] its bus has no password, "
+            f"so whoever reaches port {' or '.join(ports)} of a node can join and take slots; "
             "write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md",
         )
     machines = len({node["machine"] for node in nodes})
     if replicas == 0:
         yield (
             False,
-            f"{where}: with 0, the loss of one of its {machines} machines is that of about 1/{machines} of the keys",
+            f"[CLUSTER_NO_REPLICAS] {where}: with 0, the loss of one of its {machines} machines is that of about "
+            f"1/{machines} of the keys",
         )
 
 
 def too_short(timeout):
     """Yield what is wrong with the milliseconds after which a primary that does not answer is taken for lost."""
     if timeout < SHORTEST_TIMEOUT:
-        yield f"a primary that is busy for {timeout} ms would be taken for lost; write {SHORTEST_TIMEOUT} or more"
+        yield (
+            f"[REDIS_FAILURE_TIMEOUT_SHORT] a primary that is busy for {timeout} ms would be taken for lost; "
+            f"write {SHORTEST_TIMEOUT} or more"
+        )
 
 
 def _replicas(count):
@@ -79,32 +87,37 @@ def _instances(deployment, members, options):
         if name_key(node["address"]) != "localhost" and literal(node["address"]) is None:
             yield (
                 True,
-                f"{each.where('redis_address')[0]}: {each.name} is at the name {node['address']}, and nodes of a "
+                f"[CLUSTER_ADDRESS_NOT_IP] {each.where('redis_address')[0]}: "
+                f"{each.name} is at the name {node['address']}, and nodes of a "
                 "cluster know one another by addresses; write the address",
             )
         if node["bus_port"] > HIGHEST:
             yield (
                 True,
-                f"{each.where('redis_port')[0]}: the bus of {each.name} would have the port {node['bus_port']}, "
+                f"[CLUSTER_BUS_PORT_INVALID] {each.where('redis_port')[0]}: "
+                f"the bus of {each.name} would have the port {node['bus_port']}, "
                 f"10000 more than its own; write at most {HIGHEST - BUS}, or cluster-port (Redis 7.0)",
             )
         if integer(settings.get("databases"), 1) != 1:
             yield (
                 True,
-                f"{each.where('databases')[0]}: a cluster has database 0 alone; leave databases out, and give "
+                f"[CLUSTER_MULTIPLE_DATABASES] {each.where('databases')[0]}: a cluster has database 0 alone; "
+                "leave databases out, and give "
                 "applications prefixes, or deployments of their own",
             )
         wants = integer(settings.get("min-replicas-to-write"), 0)
         if wants > deployment["replicas"]:
             yield (
                 True,
-                f"{each.where('min-replicas-to-write')[0]}: {wants} is more than {_replicas(deployment['replicas'])} "
+                f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] {each.where('min-replicas-to-write')[0]}: "
+                f"{wants} is more than {_replicas(deployment['replicas'])} "
                 "of each primary (redis_cluster_replicas): no write would ever be taken",
             )
         if gone and gone not in deployment["gone"]:
             yield (
                 True,
-                f"{each.where('redis_replace')[0]}: {gone} is no other host of its group; write the host that "
+                f"[CLUSTER_REPLACED_HOST_UNKNOWN] {each.where('redis_replace')[0]}: "
+                f"{gone} is no other host of its group; write the host that "
                 f"{each.name} takes the place of, or take the line out when that is done",
             )
 
@@ -117,17 +130,22 @@ def _placed(nodes, wanted, replicas):
     if len(machines) < FEWEST:
         yield (
             True,
-            f"its {wanted} primaries stand on {len(machines)} machine{'s' if len(machines) > 1 else ''}, and without "
+            f"[CLUSTER_TOO_FEW_MACHINES] its {wanted} primaries stand on {len(machines)} "
+            f"machine{'s' if len(machines) > 1 else ''}, and without "
             f"{name} nobody could fail over; spread its hosts over {FEWEST} machines at least",
         )
         return
     if 2 * most >= wanted:
-        yield True, f"{name} holds {most} of {wanted} primaries: without it nobody could fail over; spread its hosts"
+        yield (
+            True,
+            f"[CLUSTER_PRIMARIES_CONCENTRATED] {name} holds {most} of {wanted} primaries: "
+            "without it nobody could fail over; spread its hosts",
+        )
     follows = placement.replicas(nodes, primaries, replicas, {})
     hosts = {node["endpoint"]: node["host"] for node in nodes}
-    for refuse, what, cure in (
-        (True, "machine", "put hosts on more machines"),
-        (False, "zone", "put hosts into more zones (redis_zone)"),
+    for refuse, code, what, cure in (
+        (True, "[CLUSTER_REPLICA_SAME_MACHINE]", "machine", "put hosts on more machines"),
+        (False, "[CLUSTER_REPLICA_SAME_ZONE]", "zone", "put hosts into more zones (redis_zone)"),
     ):
         beside = placement.beside(nodes, follows, what)
         if beside:
@@ -135,8 +153,8 @@ def _placed(nodes, wanted, replicas):
             share = round(100 * len({primary for _replica, primary in beside}) / wanted)
             yield (
                 refuse,
-                f"a replica would stand in the {what} of its primary ({pairs}), whose loss would be that of {share} % "
-                f"of the keys; {cure}",
+                f"{code} a replica would stand in the {what} of its primary ({pairs}), whose loss would be that of "
+                f"{share} % of the keys; {cure}",
             )
             return
 
@@ -147,7 +165,8 @@ def misplaced(instances):
         if each.values.get("redis_replace") and not modes.of(each.mode()).has_slots:
             yield (
                 True,
-                f"{each.where('redis_replace')[0]}: is for redis_mode: cluster; elsewhere add the new host, and take "
+                f"[REDIS_REPLACE_NEEDS_CLUSTER] {each.where('redis_replace')[0]}: is for redis_mode: cluster; "
+                "elsewhere add the new host, and take "
                 "the old one out by playbooks/redis_remove.yml",
                 [each.name],
             )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
@@ -76,7 +77,9 @@ def differing(deployments, observed):
         }
         if not all(node["endpoint"] in views for node in deployment["nodes"]):
             continue
-        risks += [f"deployment {name}: {_stranger(each)}" for each in strangers(deployment, {"nodes": views})]
+        risks += [
+            with_context(f"deployment {name}", _stranger(each)) for each in strangers(deployment, {"nodes": views})
+        ]
         if any(observed.get(node["host"]) for node in deployment["leaving"]):
             # its machine is there, and the node was not asked: the run does
             found.append(name)
@@ -88,14 +91,15 @@ def differing(deployments, observed):
             # the run may start them
             found.append(name)
         except Refused as error:
-            wrong.append(f"deployment {name}: {error}")
+            wrong.append(with_context(f"deployment {name}", error))
     return found, wrong, risks
 
 
 def left_alone(deployments, playing):
     """Return what is wrong where nodes leave a cluster and none that stays is in the run, to empty and forget them."""
     return [
-        f"deployment {name}: none of its hosts that stay is in this run, and they have to forget those that leave; run "
+        f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its hosts that stay is in this run, "
+        "and they have to forget those that leave; run "
         "it without --limit"
         for name, deployment in deployments.items()
         if deployment.get("leaving") and not {node["host"] for node in deployment["nodes"]} & {*playing}
@@ -105,11 +109,17 @@ def left_alone(deployments, playing):
 def _stranger(stranger):
     where = ":".join(stranger.endpoint.rsplit(" ", 1))
     if stranger.lost:
-        does = "does not answer; take it out by playbooks/redis_remove.yml, with its host in the inventory"
+        does = (
+            "[CLUSTER_UNKNOWN_NODE_DOWN] does not answer; take it out by playbooks/redis_remove.yml, "
+            "with its host in the inventory"
+        )
     else:
         serves = f"serves {redis_slots.shown(stranger.slots)}" if stranger.slots else "serves no slots"
-        does = f"{serves}; write its host into the inventory, or see docs/redis-cluster.md if you do not know it"
-    return f"{where} is a node of it that the inventory lacks, and {does}"
+        does = (
+            f"[CLUSTER_UNKNOWN_NODE] {serves}; write its host into the inventory, "
+            "or see docs/redis-cluster.md if you do not know it"
+        )
+    return with_prefix(f"{where} is a node of it that the inventory lacks, and", does)
 
 
 def _view(node, result):

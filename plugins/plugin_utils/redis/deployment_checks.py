@@ -4,6 +4,7 @@ import ipaddress
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
@@ -19,7 +20,9 @@ SHARED = (
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user"),
 )
-DIFFERS = "{} differs between its hosts; write it once, into the group_vars of the deployment"
+DIFFERS = (
+    "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts; write it once, into the group_vars of the deployment"
+)
 SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "master-reboot-down-after-period")
 
 
@@ -31,24 +34,24 @@ def check(instances, sentinel_hosts, deployments, options):
         if not mode.linked:
             # one that cannot be read is told by itself
             if any(each.linked() for each in members) and not any("redis_mode" in each.broken for each in members):
-                yield True, f"deployment {name}: {DIFFERS.format('redis_mode')}", hosts
+                yield True, with_context(f"deployment {name}", DIFFERS.format("redis_mode")), hosts
             continue
         for text in [
             *_differing(members, options),
             *_members(deployment, members, options),
             *redis_links.problems(members, deployment["mode"]),
         ]:
-            yield True, f"deployment {name}: {text}", hosts
+            yield True, with_context(f"deployment {name}", text), hosts
         if mode.has_slots:
             for refuse, text in redis_cluster_checks.problems(deployment, members, options):
-                yield refuse, f"deployment {name}: {text}", hosts
+                yield refuse, with_context(f"deployment {name}", text), hosts
             continue
         for text in [*_risks(deployment, members), *redis_links.risks(members, deployment["mode"])]:
-            yield False, f"deployment {name}: {text}", hosts
+            yield False, with_context(f"deployment {name}", text), hosts
         if mode.has_sentinels:
             everyone = {each.name: each for each in [*instances, *sentinel_hosts]}
             for refuse, text in _sentinels(deployment, members, everyone):
-                yield refuse, f"deployment {name}: {text}", hosts
+                yield refuse, with_context(f"deployment {name}", text), hosts
     yield from redis_tls.of_deployments(by_deployment(instances), deployments)
     yield from redis_cluster_checks.misplaced(instances)
     yield from _endpoints(deployments)
@@ -56,7 +59,11 @@ def check(instances, sentinel_hosts, deployments, options):
         for name in each.values.get("redis_sentinel_deployments") or []:
             if name not in deployments or not modes.of_deployment(deployments[name]).has_sentinels:
                 where = label_of(each, "redis_sentinel_deployments")
-                yield True, f"{where}: no deployment with redis_mode sentinel is called {name}", [each.name]
+                yield (
+                    True,
+                    f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: no deployment with redis_mode sentinel is called {name}",
+                    [each.name],
+                )
 
 
 def _differing(members, options):
@@ -69,39 +76,56 @@ def _differing(members, options):
 def _members(deployment, members, options):
     if deployment["initial"] is None:
         where = label_of(members[0], "redis_initial_primary")
-        yield f"{where}: {deployment['initial_primary']} is none of its hosts; write the name of one of them"
+        yield (
+            f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is none of its hosts; "
+            "write the name of one of them"
+        )
     for each in members:
         if is_loopback(connectable(each.address())):
-            yield f"{each.name} is at {each.address()}, which the others cannot reach; write its redis_address"
+            yield (
+                f"[REDIS_ADDRESS_LOOPBACK] {each.name} is at {each.address()}, which the others cannot reach; "
+                "write its redis_address"
+            )
         elif all(is_loopback(address.lstrip("-")) for address in each.bind()):
-            yield f"{label_of(each, 'redis_bind')}: {each.name} listens on its own machine alone; add {each.address()}"
+            yield (
+                f"[REDIS_BIND_LOOPBACK_ONLY] {label_of(each, 'redis_bind')}: "
+                f"{each.name} listens on its own machine alone; add {each.address()}"
+            )
         elif "redis_bind" not in each.values and not _is_ip(each.address()) and not modes.of(each.mode()).has_slots:
-            yield f"{each.name} is at the name {each.address()}; write redis_bind, the addresses to listen on"
+            yield (
+                f"[REDIS_BIND_REQUIRED] {each.name} is at the name {each.address()}; write redis_bind, "
+                "the addresses to listen on"
+            )
     limits = {each.name: _limit(each) for each in members}
     biggest = max(limits, key=lambda host: limits[host] or float("inf"))
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
             yield (
-                f"maxmemory of {host} is {limit >> 20} MiB, and {biggest} may hold "
+                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory of {host} is {limit >> 20} MiB, and {biggest} may hold "
                 f"{limits[biggest] >> 20 or 'without limit'}: as its replica, {host} could not; write the same for both"
             )
     wants = max(integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
     if wants > len(members) - 1 and not modes.of_deployment(deployment).has_slots:
-        yield f"min-replicas-to-write is {wants}, and it has {len(members) - 1} replicas: no write would ever be taken"
+        yield (
+            f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {wants}, "
+            f"and it has {len(members) - 1} replicas: no write would ever be taken"
+        )
 
 
 def _risks(deployment, members):
     if len(members) == 1:
-        yield "has one instance, so nothing takes over when it fails; add a host to its group"
+        yield "[REDIS_SINGLE_INSTANCE] has one instance, so nothing takes over when it fails; add a host to its group"
     if len(members) == 2 and integer(members[0].directives().get("min-replicas-to-write"), 0) == 1:
         yield (
-            "has one replica, and min-replicas-to-write is 1: without that replica no write is taken; "
+            "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica, and min-replicas-to-write is 1: "
+            "without that replica no write is taken; "
             "add a third host, or write min-replicas-to-write: 0 into redis_group_config"
         )
     settings = members[0].directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
-            "keeps nothing on disk (no save, no appendonly): a primary that crashes and starts again within "
+            "[REDIS_PERSISTENCE_DISABLED] keeps nothing on disk (no save, no appendonly): "
+            "a primary that crashes and starts again within "
             "down-after-milliseconds comes back empty, and its replicas copy that; keep a save point"
         )
 
@@ -114,30 +138,48 @@ def _sentinels(deployment, members, everyone):
     if not 1 <= quorum <= count:
         yield (
             True,
-            f"{where}: {quorum} is not possible with {count} Sentinels; write from 1 to {count}, or leave it out",
+            f"[SENTINEL_QUORUM_INVALID] {where}: {quorum} is not possible with {count} Sentinels; "
+            f"write from 1 to {count}, or leave it out",
         )
     elif quorum == 1 < count:
-        yield False, f"{where}: with 1, a single Sentinel that cannot reach the primary starts a failover"
+        yield (
+            False,
+            f"[SENTINEL_QUORUM_ONE] {where}: with 1, a single Sentinel that cannot reach the primary starts a failover",
+        )
     machines = {each.machine for each in hosts}
     if len(machines) < len(hosts):
-        yield True, "two of its Sentinels are on one machine; name one host of each machine in the group redis_sentinel"
+        yield (
+            True,
+            "[SENTINEL_DUPLICATE_ON_MACHINE] two of its Sentinels are on one machine; "
+            "name one host of each machine in the group redis_sentinel",
+        )
     elif len(machines) == 1:
         yield (
             True,
             (
-                f"its Sentinel is on one machine alone ({hosts[0].machine[0]}), which nobody would notice to be gone; "
+                f"[SENTINEL_SINGLE_MACHINE] its Sentinel is on one machine alone ({hosts[0].machine[0]}), "
+                "which nobody would notice to be gone; "
                 "put hosts on three machines into the group redis_sentinel"
             ),
         )
     elif count == 2:
-        yield False, "has 2 Sentinels: when one is lost, the other has no majority and nobody fails over; have 3"
+        yield (
+            False,
+            "[SENTINEL_COUNT_TOO_LOW] has 2 Sentinels: when one is lost, "
+            "the other has no majority and nobody fails over; have 3",
+        )
     elif count % 2 == 0:
         yield (
             False,
-            f"has {count} Sentinels, which stand the loss of no more than {count - 1} would; have an odd number",
+            f"[SENTINEL_COUNT_EVEN] has {count} Sentinels, which stand the loss of no more than {count - 1} would; "
+            "have an odd number",
         )
     if len({str(each.sentinel_password()) for each in hosts}) > 1:
-        yield True, "redis_sentinel_password differs between its Sentinels; write it once, into group_vars/all"
+        yield (
+            True,
+            "[VAR_DIFFERS_BETWEEN_HOSTS] redis_sentinel_password differs between its Sentinels; write it once, "
+            "into group_vars/all",
+        )
     secrets = {"redis_password": members[0].values.get("redis_password")}
     secrets["redis_sentinel_password"] = hosts[0].sentinel_password() if hosts else None
     for variable, secret in secrets.items():
@@ -145,7 +187,8 @@ def _sentinels(deployment, members, everyone):
             yield (
                 True,
                 (
-                    f"{label_of(members[0], variable)}: has a blank or a quote, and Sentinel writes its passwords "
+                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {label_of(members[0], variable)}: has a blank or a quote, "
+                    "and Sentinel writes its passwords "
                     "without quotes, so that it could not read its own file again; write one without"
                 ),
             )
@@ -154,7 +197,8 @@ def _sentinels(deployment, members, everyone):
         yield (
             False,
             (
-                "its Sentinels have the password of redis_password, so that all who ask them for the primary could do "
+                "[SENTINEL_ADMIN_PASSWORD_REUSED] its Sentinels have the password of redis_password, "
+                "so that all who ask them for the primary could do "
                 "everything as cistern-admin; write redis_sentinel_password"
             ),
         )
@@ -162,19 +206,24 @@ def _sentinels(deployment, members, everyone):
         if "redis_sentinel_bind" not in each.values and not _is_ip(each.address()):
             yield (
                 True,
-                f"{each.name} is at the name {each.address()}; write redis_sentinel_bind, the addresses to listen on",
+                f"[SENTINEL_BIND_REQUIRED] {each.name} is at the name {each.address()}; write redis_sentinel_bind, "
+                "the addresses to listen on",
             )
     if any(each.sentinel_password() is None for each in hosts):
-        yield True, "a Sentinel of it has no redis_sentinel_password; write it into group_vars/all"
+        yield True, "[VAR_MISSING] a Sentinel of it has no redis_sentinel_password; write it into group_vars/all"
     for key, value in (members[0].values.get("redis_sentinel_config") or {}).items():
         origin = label_of(members[0], "redis_sentinel_config")
         if key not in SENTINEL_SETTINGS:
-            yield True, f"{origin}: {key} is not a setting of a monitor; write {', '.join(SENTINEL_SETTINGS)}"
+            yield (
+                True,
+                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a setting of a monitor; "
+                f"write {', '.join(SENTINEL_SETTINGS)}",
+            )
         elif integer(value, 0) < 1 or isinstance(value, bool):
-            yield True, f"{origin}: {key} must be a whole number from 1 on, not {value!r}"
+            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be a whole number from 1 on, not {value!r}"
         elif key == "down-after-milliseconds":
             for text in redis_cluster_checks.too_short(integer(value, 0)):
-                yield False, f"{origin}: {key}: {text}"
+                yield False, with_context(f"{origin}: {key}", text)
 
 
 def _endpoints(deployments):
@@ -184,7 +233,12 @@ def _endpoints(deployments):
             by_endpoint.setdefault(node["endpoint"], []).append(node["host"])
     for where, hosts in by_endpoint.items():
         if len(hosts) > 1:
-            yield True, f"redis_address: {' and '.join(hosts)} are both at {where}; give each its own", hosts
+            yield (
+                True,
+                f"[REDIS_ENDPOINT_DUPLICATE] redis_address: {' and '.join(hosts)} are both at {where}; "
+                "give each its own",
+                hosts,
+            )
 
 
 def _is_ip(address):

@@ -1,5 +1,6 @@
 """The deployments of an inventory: what instances and Sentinels make them up, and what is wrong with the whole."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, name_key
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
@@ -146,11 +147,14 @@ def validate_target(variable, value, declared, hosts=False, modes=None):
     known += [node["host"] for name in known for node in declared[name]["nodes"]] if hosts else []
     if value not in known:
         what = "a deployment or a host of one" if hosts else "a deployment"
-        problem = f"there is none called {value}" if value else "is missing"
+        problem = f"[REDIS_TARGET_UNKNOWN] there is none called {value}" if value else "[VAR_MISSING] is missing"
         example = f"-e {variable}={next(iter(known), 'cache')}"
-        yield f"{variable}: {problem}; write {what}, such as {example} ({', '.join(known)})"
+        yield with_context(variable, f"{problem}; write {what}, such as {example} ({', '.join(known)})")
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
-        yield f"{variable}: {value} is a deployment and one of its hosts; give that host another name in the inventory"
+        yield (
+            f"[REDIS_TARGET_AMBIGUOUS] {variable}: {value} is a deployment and one of its hosts; "
+            "give that host another name in the inventory"
+        )
 
 
 def rotated_in_part(value, declared, applications, playing):
@@ -167,7 +171,8 @@ def rotated_in_part(value, declared, applications, playing):
     missing = [host for host in due(hosts) if host not in playing]
     if missing:
         yield (
-            f"redis_rotate: --limit leaves out {', '.join(missing)}, and passwords change for all who share "
+            f"[REDIS_ROTATION_PARTIAL] redis_rotate: --limit leaves out {', '.join(missing)}, "
+            "and passwords change for all who share "
             "them; leave it out, or add these"
         )
 

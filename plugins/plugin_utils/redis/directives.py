@@ -9,6 +9,7 @@ import re
 from typing import NamedTuple
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 from .acl import wrong_renames, wrong_users
@@ -55,7 +56,7 @@ class Version(NamedTuple):
         """Version of its text; ValueError if that is none. Valkey 8 behaves as Redis 7.2, from which it stems."""
         found = SHAPE.search(text)
         if not found:
-            raise ValueError(f"{text!r} is not a version such as 7.0.15")
+            raise ValueError(f"[REDIS_VERSION_INVALID] {text!r} is not a version such as 7.0.15")
         valkey = "valkey" in text.lower()
         return cls(valkey, (7, 2) if valkey else (int(found[1]), int(found[2])))
 
@@ -132,7 +133,7 @@ def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
     """Why this version does not know the name."""
     line = schema[name]
     if line.get("valkey") == "only":
-        return None if version.valkey else "is a directive of Valkey, the host has Redis"
+        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] is a directive of Valkey, the host has Redis"
     if version.valkey and line.get("valkey"):
         return None
     has = "the host has " + str(version)
@@ -142,19 +143,23 @@ def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
             for other, facts in schema.items()
             if facts.get("alias") == name and facts.get("valkey") != "only" and "since" not in facts
         ]
-        return f"needs Redis {line['since']} or later, {has}" + (f"; there it is {old[0]}" if old else "")
+        return f"[REDIS_DIRECTIVE_TOO_NEW] needs Redis {line['since']} or later, {has}" + (
+            f"; there it is {old[0]}" if old else ""
+        )
     if "until" in line and version.series > _series(line["until"]):
-        return f"works up to Redis {line['until']} only, {has}"
+        return f"[REDIS_DIRECTIVE_REMOVED] works up to Redis {line['until']} only, {has}"
     return None
 
 
 def _unknown(name: str, config: dict, schema: dict) -> str | None:
     """Why a name that the schema does not have is wrong."""
     if name == "sentinel":
-        return "belongs into Sentinel's own file"
+        return "[REDIS_DIRECTIVE_SENTINEL_ONLY] belongs into Sentinel's own file"
     if "." in name and config.get("loadmodule") and re.fullmatch(r"[A-Za-z0-9_.-]+", name):
         return None
-    return "is not a Redis directive" + did_you_mean(name.lower().replace("_", "-"), schema, alike=0.7)
+    return "[REDIS_DIRECTIVE_UNKNOWN] is not a Redis directive" + did_you_mean(
+        name.lower().replace("_", "-"), schema, alike=0.7
+    )
 
 
 def _wrong_one(name: str, value: object, spec: dict) -> str | None:
@@ -163,7 +168,7 @@ def _wrong_one(name: str, value: object, spec: dict) -> str | None:
     try:
         lines = rows(value, spec)
     except ValueError as error:
-        return str(error)
+        return with_default("[VAR_INVALID_FORMAT]", error)
     found = [wrong_kind(item, spec) for item in items] + [wrong_value(line, spec) for line in lines]
     return next((message for message in found if message), None)
 
@@ -183,10 +188,16 @@ def _problems(config: dict, schema: dict, text: str, vendor: bool, together: boo
         spec = entry(name, schema, text)
         message = _wrong_version(name, schema, version) or _wrong_one(name, value, spec)
         if not message and spec.get("package") == "vendor" and not vendor and as_text(value).lower() == "yes":
-            message = "is not possible with the distribution's package, which is built without Redis's own jemalloc"
+            message = (
+                "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not possible with the distribution's package, "
+                "which is built without Redis's own jemalloc"
+            )
         same = canonical(name, schema)
         if not message and same in fine:
-            message = f"is the same directive as {next(other for other in config if canonical(other, schema) == same)}"
+            message = (
+                "[REDIS_DIRECTIVE_DUPLICATE] is the same directive as "
+                f"{next(other for other in config if canonical(other, schema) == same)}"
+            )
         if message:
             found.append((name, message))
         else:

@@ -128,7 +128,10 @@ def _duplicates(instances, sentinel_hosts, sentinels, options):
         for one, other in itertools.combinations(group, 2):
             name = one.get("redis_instance", options)
             if name == other.get("redis_instance", options):
-                text = f"redis_instance: '{name}' names two instances on {machine}; give one of them another name"
+                text = (
+                    f"[REDIS_INSTANCE_NAME_DUPLICATE] redis_instance: '{name}' names two instances on {machine}; "
+                    "give one of them another name"
+                )
                 yield text, [one.name, other.name]
     everyone = {each.name: each for each in [*sentinel_hosts, *instances]}
     for group in _by_machine(everyone.values()).values():
@@ -146,13 +149,15 @@ def _memory(instances, options):
             if limit == 0:
                 yield (
                     False,
-                    f"maxmemory: 0 sets no limit, the server may take all memory of {group[0].machine[0]}; write one",
+                    "[REDIS_MAXMEMORY_UNLIMITED] maxmemory: 0 sets no limit, "
+                    f"the server may take all memory of {group[0].machine[0]}; write one",
                     [name],
                 )
             if limit >= total:
                 yield (
                     True,
-                    f"maxmemory: {limit} MiB is more than {group[0].machine[0]} has ({total} MiB); write less",
+                    f"[REDIS_MAXMEMORY_EXCEEDS_RAM] maxmemory: {limit} MiB is more than {group[0].machine[0]} has "
+                    f"({total} MiB); write less",
                     [name],
                 )
         need = sum(
@@ -164,7 +169,8 @@ def _memory(instances, options):
             yield (
                 refuse,
                 (
-                    f"maxmemory: the instances of {group[0].machine[0]} may need {need} MiB with their headroom, "
+                    f"[REDIS_MEMORY_OVERCOMMITTED] maxmemory: the instances of {group[0].machine[0]} may need {need} "
+                    "MiB with their headroom, "
                     f"and it has {total} MiB; "
                     "write less, or redis_memory_policy: warn"
                 ),

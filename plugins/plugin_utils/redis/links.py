@@ -19,7 +19,7 @@ def renamed(value, mode):
     for line in redis_text.rows(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
-            return f"{senders[name]} needs the command {name.upper()}; {TAKE}"
+            return f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}; {TAKE}"
     return ""
 
 
@@ -30,7 +30,8 @@ def problems(members, mode):
         for name in ("tls-replication", "tls-cluster"):
             if _is(settings, name):
                 yield (
-                    f"{where(each, name)}: a replica would speak TLS to the plain port of its primary, and get no link "
+                    f"[TLS_REPLICATION_PLAIN_PORT] {where(each, name)}: "
+                    "a replica would speak TLS to the plain port of its primary, and get no link "
                     "any more once the present one ends; leave it out, clients may use tls-port all the same"
                 )
         ping, limit = (
@@ -39,7 +40,8 @@ def problems(members, mode):
         )
         if limit <= ping:
             yield (
-                f"{where(each, 'repl-timeout')}: {limit} s, and the primary sends a ping every {ping} s "
+                f"[REDIS_REPL_TIMEOUT_SHORT] {where(each, 'repl-timeout')}: {limit} s, "
+                f"and the primary sends a ping every {ping} s "
                 "(repl-ping-replica-period): every link would be given up again and again; write more than that"
             )
 
@@ -58,7 +60,8 @@ def risks(members, mode):
     if len(may) < 2:
         names = ", ".join(each.name for each in members if each not in may)
         yield (
-            f"replica-priority is 0 or replica-announced no for {names}: no replica could be promoted when the primary "
+            f"[REDIS_NO_PROMOTABLE_REPLICA] replica-priority is 0 or replica-announced no for {names}: "
+            "no replica could be promoted when the primary "
             "fails; leave it out for one more of its hosts"
         )
 

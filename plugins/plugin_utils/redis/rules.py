@@ -25,7 +25,16 @@ def _number(config: Rows, name: str, default: int = 0) -> int:
 
 def _users(config: Rows) -> list[tuple[str, str]]:
     both = config.get("user") and _last(config, "aclfile")
-    return [("aclfile", "does not go with user: the server takes its users from one of them only")] if both else []
+    return (
+        [
+            (
+                "aclfile",
+                "[REDIS_DIRECTIVE_CONFLICT] does not go with user: the server takes its users from one of them only",
+            )
+        ]
+        if both
+        else []
+    )
 
 
 def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
@@ -33,30 +42,36 @@ def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
         return []
     out = []
     if "replicaof" in config:
-        out.append(("replicaof", "does not go with cluster-enabled; a cluster decides itself who is a replica"))
+        out.append(
+            (
+                "replicaof",
+                "[REDIS_DIRECTIVE_CONFLICT] does not go with cluster-enabled; "
+                "a cluster decides itself who is a replica",
+            )
+        )
     tls = _is(config, "tls-cluster")
     port = _number(config, "tls-port") if tls else _number(config, "port", 6379)
     if not _number(config, "cluster-port") and port > 55535:
         out.append(
             (
                 "tls-port" if tls else "port",
-                "must be at most 55535 in a cluster, or cluster-port must be set: "
+                "[CLUSTER_BUS_PORT_INVALID] must be at most 55535 in a cluster, or cluster-port must be set: "
                 "the cluster's own port is 10000 higher",
             )
         )
     if config.get("bind") == [[""]] and series >= (7, 0):
-        out.append(("bind", "must name an address in a cluster"))
+        out.append(("bind", "[CLUSTER_BIND_EMPTY] must name an address in a cluster"))
     return out
 
 
 def _ports(config: Rows) -> list[tuple[str, str]]:
     ports = {name: _number(config, name, 6379 if name == "port" else 0) for name in ("port", "tls-port")}
     if not any(ports.values()) and not _last(config, "unixsocket"):
-        return [("port", "must not be 0 without tls-port or unixsocket: nothing would listen")]
+        return [("port", "[REDIS_NO_LISTENER] must not be 0 without tls-port or unixsocket: nothing would listen")]
     if config.get("bind") == [[""]] and not _last(config, "unixsocket"):
-        return [("bind", "must not be empty without unixsocket: nothing would listen")]
+        return [("bind", "[REDIS_NO_LISTENER] must not be empty without unixsocket: nothing would listen")]
     if ports["port"] and ports["port"] == ports["tls-port"]:
-        return [("tls-port", f"is {ports['port']}, which is the port without TLS")]
+        return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is the port without TLS")]
     return []
 
 
@@ -69,10 +84,14 @@ def _tls(config: Rows) -> list[tuple[str, str]]:
     )
     if not reason:
         return []
-    out = [(reason, f"needs {name}") for name in ("tls-cert-file", "tls-key-file") if not _last(config, name)]
+    out = [
+        (reason, f"[TLS_DIRECTIVE_MISSING] needs {name}")
+        for name in ("tls-cert-file", "tls-key-file")
+        if not _last(config, name)
+    ]
     peers = own or _last(config, "tls-auth-clients", "yes").lower() != "no"
     if peers and not (_last(config, "tls-ca-cert-file") or _last(config, "tls-ca-cert-dir")):
-        out.append((reason, "needs tls-ca-cert-file or tls-ca-cert-dir"))
+        out.append((reason, "[TLS_DIRECTIVE_MISSING] needs tls-ca-cert-file or tls-ca-cert-dir"))
     return out
 
 
@@ -81,4 +100,4 @@ def _threads(config: Rows, series: Series) -> list[tuple[str, str]]:
     threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []
-    return [("maxclients", f"must be at least {3 * threads - 64} with {threads} io-threads")]
+    return [("maxclients", f"[REDIS_MAXCLIENTS_TOO_LOW] must be at least {3 * threads - 64} with {threads} io-threads")]

@@ -8,6 +8,7 @@ import itertools
 import posixpath
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import EVERYWHERE
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
@@ -50,11 +51,11 @@ def shared(members, sentinels, options):
             continue
         reported.add((one.host, other.host, one.value))
         first, second = (other, one) if one.written and not other.written else (one, other)
-        what = "port" if isinstance(one.value, int) else "path"
+        what = "[REDIS_PORT_DUPLICATE] port" if isinstance(one.value, int) else "[REDIS_PATH_DUPLICATE] path"
         taken = f"is taken by {first.where.split(' (')[0]} of {first.host} already"
         machine = members[0].machine[0]
-        text = f"{second.where}: {what} {second.value} {taken}, on the same machine ({machine}); give each its own"
-        yield text, list(dict.fromkeys([one.host, other.host]))
+        text = f"{what} {second.value} {taken}, on the same machine ({machine}); give each its own"
+        yield with_context(second.where, text), list(dict.fromkeys([one.host, other.host]))
 
 
 def _overlap(one, other):

@@ -16,7 +16,7 @@ def size_in_bytes(size: str | int) -> int:
     """Bytes of a size as the server counts them: 1k is 1000, 1kb is 1024. ValueError if it is no size."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
-        raise ValueError(f"must be a size such as 256mb, not {size!r}")
+        raise ValueError(f"[VAR_INVALID_SIZE] must be a size such as 256mb, not {size!r}")
     return int(found[1]) * UNITS[found[2]]
 
 
@@ -44,9 +44,9 @@ def as_text(value: object) -> str:
     if isinstance(value, (str, int, float)):
         text = str(value)
         if re.search(r"[\n\r\0]", text):
-            raise ValueError("must be one line, without line breaks and NUL")
+            raise ValueError("[VAR_LINE_BREAK] must be one line, without line breaks and NUL")
         return text
-    raise ValueError(f"must be a plain value, not {kind_of(value)}")
+    raise ValueError(f"[VAR_WRONG_TYPE] must be a plain value, not {kind_of(value)}")
 
 
 def _arguments(item: object) -> list[str]:
@@ -63,7 +63,7 @@ def rows(value: object, spec: dict) -> list[list[str]]:
     items: list = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in SEVERAL:
         if listed and not many:
-            raise ValueError("takes one value, not a list")
+            raise ValueError("[VAR_WRONG_TYPE] takes one value, not a list")
         return [[as_text(item)] for item in items]
     if not many:
         return [_arguments(value)]

@@ -8,6 +8,7 @@ required   no plain port
 From one of them to its neighbour the servers of a deployment go in any order: each step needs only what all had before.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
@@ -24,10 +25,10 @@ COMPUTED = (
 ROTATE = "redis_rotate_certificates"
 # What a run leaves.
 REACHED = {
-    OFF: "its servers speak plain text",
-    BOTH: "its instances speak TLS beside plain text",
-    LINKED: "its links speak TLS, and clients may still come without",
-    REQUIRED: "its servers speak TLS alone",
+    OFF: "[TLS_ROLLOUT_OFF] its servers speak plain text",
+    BOTH: "[TLS_ROLLOUT_BOTH] its instances speak TLS beside plain text",
+    LINKED: "[TLS_ROLLOUT_LINKED] its links speak TLS, and clients may still come without",
+    REQUIRED: "[TLS_ROLLOUT_REQUIRED] its servers speak TLS alone",
 }
 SHOWN = 5
 # The bus of a cluster has a port that does not move with TLS from this series on (cluster-port).
@@ -117,11 +118,15 @@ def on_the_way(members_of, deployments):
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
-                f"deployment {name}: redis_tls is {target}; after this run {REACHED[level]}, and the next one goes on"
+                with_prefix(f"deployment {name}: redis_tls is {target}; after this run", REACHED[level])
+                + ", and the next one goes on"
                 + (f" when nobody does any more ({', '.join(plain[:SHOWN])})" if plain and target == REQUIRED else "")
             )
         if deployments[name].get("clients") == "optional":
-            yield f"deployment {name}: clients without a certificate are still served, and not after the next run"
+            yield (
+                f"[TLS_CLIENT_AUTH_PENDING] deployment {name}: clients without a certificate are still served, "
+                "and not after the next run"
+            )
 
 
 def clients(members):
@@ -149,24 +154,37 @@ def problems(instance, options, version=None):
         for name in COMPUTED:
             if name in values:
                 where = label_of(instance, (layer, name), f"{name} in {layer}")
-                yield f"{where}: is computed where redis_tls is {instance.tls()}; leave it out, or write redis_tls: off"
+                yield (
+                    f"[REDIS_DIRECTIVE_MANAGED] {where}: is computed where redis_tls is {instance.tls()}; "
+                    "leave it out, or write redis_tls: off"
+                )
     yield from ciphers.problems(instance)
     port = instance.tls_port(options)
     if port == integer(instance.get("redis_port", options), 0):
-        yield f"{instance.where('redis_tls_port')[0]}: is {port}, which is the port without TLS; write another one"
+        yield (
+            f"[TLS_PORT_CONFLICT] {instance.where('redis_tls_port')[0]}: is {port}, which is the port without TLS; "
+            "write another one"
+        )
     yield from _beyond_the_last_port(instance, options)
     if instance.tls() == REQUIRED and integer(instance.values.get("redis_announce_port"), 0):
         yield (
-            f"{label_of(instance, 'redis_announce_port')}: is that of the plain port, which redis_tls: required "
+            f"[TLS_ANNOUNCE_PORT_CONFLICT] {label_of(instance, 'redis_announce_port')}: is that of the plain port, "
+            "which redis_tls: required "
             "closes; leave it out, and let redis_tls_port be the port that others use"
         )
     series = tuple(int(part) for part in version.split(".")[:2]) if version else USERS_SINCE
     if instance.knows_certificates() and series < USERS_SINCE:
         where = label_of(instance, "redis_tls_clients")
-        yield f"{where}: certificates are logins from Redis 8.6 on, and the server is {version}; write both"
+        yield (
+            f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificates are logins from Redis 8.6 on, "
+            f"and the server is {version}; write both"
+        )
     if modes.of(instance.mode()).has_slots and series < BUS_SINCE:
         where = label_of(instance, "redis_tls")
-        yield f"{where}: a cluster needs Redis 7.0 for it, whose bus keeps its port; this one is {version}"
+        yield (
+            f"[TLS_CLUSTER_UNSUPPORTED] {where}: a cluster needs Redis 7.0 for it, whose bus keeps its port; "
+            f"this one is {version}"
+        )
 
 
 def _beyond_the_last_port(instance, options):
@@ -177,7 +195,7 @@ def _beyond_the_last_port(instance, options):
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:
             why = f"{TLS} above {name.replace('_tls', '')}, and ports end at {HIGHEST_PORT}"
-            yield f"{name}: would be {port}, {why}; write one that is free"
+            yield f"[TLS_DEFAULT_PORT_INVALID] {name}: would be {port}, {why}; write one that is free"
 
 
 def of_deployments(members_of, deployments):
@@ -189,7 +207,11 @@ def of_deployments(members_of, deployments):
     wanted = {each.name: each.values.get(ROTATE) for members in members_of.values() for each in members}
     for unknown in sorted({str(name) for name in wanted.values() if name} - {*having}):
         known = f"write one of {', '.join(having)}" if having else "leave it out"
-        yield True, f"{ROTATE}: no deployment with TLS is called {unknown}; {known}", [*wanted]
+        yield (
+            True,
+            f"[TLS_ROTATION_TARGET_UNKNOWN] {ROTATE}: no deployment with TLS is called {unknown}; {known}",
+            [*wanted],
+        )
     sentinels_of = {name: {each["host"] for each in deployments[name]["sentinels"]} for name in members_of}
     for names in _together(members_of, sentinels_of):
         declared = {name: members_of[name][0].tls() for name in names}
@@ -200,14 +222,16 @@ def of_deployments(members_of, deployments):
             levels_text = ", ".join(f"{name} {level}" for name, level in declared.items())
             yield (
                 True,
-                f"redis_tls: {' and '.join(names)} have a Sentinel in common, which speaks TLS to all or to none "
+                f"[TLS_SENTINEL_MODE_MISMATCH] redis_tls: {' and '.join(names)} have a Sentinel in common, "
+                "which speaks TLS to all or to none "
                 f"({levels_text}); write the same for them, or give each Sentinels of its own",
                 hosts,
             )
         elif len(folders) > 1:
             yield (
                 True,
-                f"redis_ca_dir: {' and '.join(speaking)} have a Sentinel in common, whose certificate is of one CA; "
+                f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(speaking)} have a Sentinel in common, "
+                "whose certificate is of one CA; "
                 "write the same redis_ca_dir for them",
                 hosts,
             )

@@ -4,6 +4,7 @@ import hashlib
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
@@ -89,7 +90,10 @@ def problems(instance, schema):
     closed = not boolean(instance.values.get("redis_default_user", True), strict=False)
     for name in ("aclfile", "masteruser") if closed else ():
         if instance.directives().get(name):
-            yield f"{instance.where(name)[0]}: does not go with redis_default_user: off; leave one of them out"
+            yield (
+                f"[REDIS_DIRECTIVE_CONFLICT] {instance.where(name)[0]}: does not go with redis_default_user: off; "
+                "leave one of them out"
+            )
     declared = instance.values.get(VARIABLE)
     # what is no list of mappings is told by the check of the variables
     if not isinstance(declared, list) or not all(map(_has_name, declared)):
@@ -100,7 +104,7 @@ def problems(instance, schema):
         if not text and present([user]):
             text = _wrong(instance, user) or _wrong_rules(instance, user, schema)
         if text:
-            yield f"{where}: {name!r} {text}"
+            yield with_prefix(f"{where}: {name!r}", text)
     yield from _missing(instance, present(declared), where)
 
 
@@ -124,45 +128,60 @@ def missed(members_of, applications):
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
             if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
                 yield (
-                    f"{label_of(members[0], VARIABLE)}: {name!r} would be taken away, and {host} logs in so; "
+                    f"[ACL_USER_NEEDED_BY_APP] {label_of(members[0], VARIABLE)}: {name!r} would be taken away, "
+                    f"and {host} logs in so; "
                     "write another app_env_redis_user for it, and run playbooks/app_env.yml before"
                 )
 
 
 def _wrong_name(name, names):
     if not re.fullmatch(r"[\w.:@+-]+", name):
-        return "is no name for a user; write letters, digits and . : @ + - _"
+        return "[ACL_USER_NAME_INVALID] is no name for a user; write letters, digits and . : @ + - _"
     if names.count(name) > 1:
-        return "stands there twice"
+        return "[ACL_USER_DUPLICATE] stands there twice"
     if name == redis_users.DEFAULT:
-        return "is the user of the toolkit, replicas and Sentinels; write redis_password"
+        return "[ACL_USER_NAME_RESERVED] is the user of the toolkit, replicas and Sentinels; write redis_password"
     if name.startswith(redis_users.PREFIX):
-        return f"begins with {redis_users.PREFIX}, as the users of the toolkit do; write another name"
+        return (
+            f"[ACL_USER_PREFIX_RESERVED] begins with {redis_users.PREFIX}, as the users of the toolkit do; "
+            "write another name"
+        )
     return ""
 
 
 def _wrong(instance, user):
     password = user.get("password")
     if not password and not instance.knows_certificates():
-        return "has no password; write one into the vault, or state: absent"
+        return "[ACL_PASSWORD_MISSING] has no password; write one into the vault, or state: absent"
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
         limit = f"{LONGEST_COMMON_NAME} characters at most"
-        return f"is known by its certificate, whose name has {limit}; write a shorter one"
+        return f"[ACL_USER_NAME_TOO_LONG] is known by its certificate, whose name has {limit}; write a shorter one"
     if password and not isinstance(password, str):
         return ""
     if password and len(password) < validation.SHORTEST_PASSWORD:
-        return f"has a password of {len(password)} characters; write at least {validation.SHORTEST_PASSWORD}"
+        return (
+            f"[VAR_PASSWORD_TOO_SHORT] has a password of {len(password)} characters; "
+            f"write at least {validation.SHORTEST_PASSWORD}"
+        )
     if re.search(r"[\n\r\0]", f"{password}{user.get('former_password')}"):
-        return "has a password with a line break; write it on one line"
+        return "[VAR_LINE_BREAK] has a password with a line break; write it on one line"
     if password and password == instance.values.get("redis_password"):
-        return "has the password of redis_password, with which it could do everything; write its own"
+        return (
+            "[ACL_ADMIN_PASSWORD_REUSED] has the password of redis_password, with which it could do everything; "
+            "write its own"
+        )
     if not has_cache(user) and user.get("rules", "") == "":
-        return "may do nothing; write rules, or cache: true"
+        return "[ACL_RULES_MISSING] may do nothing; write rules, or cache: true"
     if has_cache(user) and not instance.cached:
-        return "has cache: true, and the deployment says cache_families: null; write rules"
+        return "[ACL_CACHE_DISABLED] has cache: true, and the deployment says cache_families: null; write rules"
     login = next((rule for rule in str(user.get("rules", "")).split() if _OF_A_LOGIN.fullmatch(rule)), "")
     # what stands behind a sign is a secret
-    return f"has the rule {re.sub('(?<=^[><#!]).*', '...', login)}; leave it out and write password" if login else ""
+    return (
+        f"[ACL_RULE_SETS_PASSWORD] has the rule {re.sub('(?<=^[><#!]).*', '...', login)}; "
+        "leave it out and write password"
+        if login
+        else ""
+    )
 
 
 def _wrong_rules(instance, user, schema):
@@ -171,13 +190,19 @@ def _wrong_rules(instance, user, schema):
     rules = " ".join(user.get("rules", "").split())
     if re.search("[\"']", rules):
         # src/config.c, rewriteConfigUserOption
-        return "has a quote in its rules, which the server would write as it is and could not read again; leave it out"
+        return (
+            "[ACL_RULE_HAS_QUOTE] has a quote in its rules, "
+            "which the server would write as it is and could not read again; leave it out"
+        )
     depends_on = {name: value for name, value in instance.directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
     found = redis_directives.problems(
         {**depends_on, "user": [line]}, schema, version_of(instance), vendor=True, together=False
     )
-    return next((each.message.partition("' ")[2] or each.message for each in found if each.key == "user"), "")
+    message = next((each.message for each in found if each.key == "user"), "")
+    # The caller adds the user name, so keep only the text after it.
+    detail = message.partition(f"{user['name']!r} ")[2]
+    return f"[{code_of(message)}] {detail}" if detail else message
 
 
 def _missing(instance, users, where):
@@ -190,4 +215,7 @@ def _missing(instance, users, where):
         ("auth-user", sentinel.get("auth-user") if isinstance(sentinel, dict) else None),
     ):
         if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:
-            yield f"{where}: lacks {user!r}, as whom {name} logs in, and redis_users_policy: exact would remove it"
+            yield (
+                f"[ACL_USER_NEEDED_BY_SERVER] {where}: lacks {user!r}, as whom {name} logs in, "
+                "and redis_users_policy: exact would remove it"
+            )

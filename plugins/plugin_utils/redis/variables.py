@@ -5,6 +5,7 @@ Each error is a sentence: which variable, where it was written, what is wrong, w
 
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
@@ -59,7 +60,7 @@ def _formats(instance, options):
     ):
         value = instance.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"{label_of(instance, name)}: must be {problem}, not '{value}'"
+            yield f"[VAR_INVALID_FORMAT] {label_of(instance, name)}: must be {problem}, not '{value}'"
     for name, low, high in (
         *((port, 1, HIGHEST_PORT) for port in PORTS),
         # 0 is that of the server
@@ -71,15 +72,15 @@ def _formats(instance, options):
     ):
         number = integer(instance.values.get(name), low)
         if not low <= number <= high:
-            yield f"{label_of(instance, name)}: must be from {low} to {high}, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {label_of(instance, name)}: must be from {low} to {high}, not {number}"
     if instance.get("redis_package_source", options) == "repository":
         repository = instance.values.get("redis_apt_repository") or {}
         missing = [key for key in ("uri", "suite", "components", "key") if not repository.get(key)]
         if missing:
             where = label_of(instance, "redis_apt_repository")
-            yield f"{where}: needs {', '.join(missing)} where redis_package_source is repository"
+            yield f"[VAR_MISSING_KEY] {where}: needs {', '.join(missing)} where redis_package_source is repository"
     if instance.values.get("redis_bind") == []:
-        yield f"{label_of(instance, 'redis_bind')}: is empty; write at least one address"
+        yield f"[VAR_EMPTY] {label_of(instance, 'redis_bind')}: is empty; write at least one address"
 
 
 def settings(instance, schema):
@@ -100,7 +101,7 @@ def settings(instance, schema):
         values = instance.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             messages = (
-                [f"is computed; {COMPUTED[key]}"]
+                [f"[REDIS_DIRECTIVE_MANAGED] is computed; {COMPUTED[key]}"]
                 if key in COMPUTED
                 else [
                     problem.message
@@ -112,11 +113,11 @@ def settings(instance, schema):
             if messages:
                 merged.pop(key, None)
             for text in messages:
-                yield f"{label_of(instance, (layer, key), f'{key} in {layer}')}: {text}"
+                yield with_context(label_of(instance, (layer, key), f"{key} in {layer}"), text)
     for problem in redis_directives.problems(merged, schema, version, vendor):
         found = next((name for name, values in reversed(instance.layers().items()) if problem.key in values), None)
         where = label_of(instance, (found, problem.key), f"{problem.key} in {found}") if found else problem.key
-        yield f"{where}: {problem.message}"
+        yield with_context(where, problem.message)
 
 
 def downgrade(instance):
@@ -128,7 +129,8 @@ def downgrade(instance):
     parts = [int(part) for part in pinned.split(".")]
     if [int(part) for part in has.split(".")][: len(parts)] > parts:
         yield (
-            f"{label_of(instance, 'redis_version')}: {pinned} is older than the {has} that is installed, "
+            f"[REDIS_DOWNGRADE_REFUSED] {label_of(instance, 'redis_version')}: "
+            f"{pinned} is older than the {has} that is installed, "
             "whose data it may not read; "
             f"write {has} or newer"
         )
@@ -160,8 +162,11 @@ def folders(instance, options):
         if not isinstance(path, str) or path == "":
             continue
         if not path.startswith("/"):
-            yield f"{label_of(instance, name)}: must start with /, not '{path}'"
+            yield f"[VAR_PATH_NOT_ABSOLUTE] {label_of(instance, name)}: must start with /, not '{path}'"
         for folder in HIDDEN_FOLDERS:
             if f"{path}/".startswith(f"{folder}/"):
                 where = label_of(instance, name)
-                yield f"{where}: the unit hides {folder} from the server; write a folder elsewhere, such as /srv/redis"
+                yield (
+                    f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the unit hides {folder} from the server; "
+                    "write a folder elsewhere, such as /srv/redis"
+                )

@@ -7,6 +7,7 @@
   ansible.builtin.assert:
     that: (certificates_authority.dir ~ '/ca.key') is file
     fail_msg: >-
+      [TLS_CA_KEY_MISSING]
       {{ certificates_authority.dir }} on the controller has no ca.key, and {{ inventory_hostname }} is due a certificate. Put the key
       there; one of a server that somebody else has issued goes by issued/{{ inventory_hostname }}.crt and issued/{{ inventory_hostname }}.key.
     quiet: true
@@ -15,6 +16,7 @@
   ansible.builtin.assert:
     that: certificates_authority.passphrase | default('', true) != '' or 'ENCRYPTED' not in __certificates_key
     fail_msg: >-
+      [TLS_CA_PASSPHRASE_MISSING]
       {{ certificates_authority.dir }}/ca.key has a passphrase, and {{ inventory_hostname }} is due a certificate. Write it into the vault, as
       redis_ca_passphrase or citus_ca_passphrase.
     quiet: true
@@ -60,6 +62,7 @@
       - (__certificates_requested.subject_alt_name or []) | symmetric_difference(__certificates_names) == []
       - certificates_server.names != [] or __certificates_requested.extended_key_usage == ['TLS Web Client Authentication']
     fail_msg: >-
+      [TLS_CSR_MISMATCH]
       {{ inventory_hostname }} asks for another certificate than it was told to, so that it may be in other hands. Nothing was signed.
     quiet: true
   vars:

@@ -21,7 +21,8 @@ def problems(claims, found):
     sentences = [*_clusters(claims, found), *_ports(claims, found), *_folders(claims, found), *_at_boot(claims, found)]
     sentences += [*_units(claims, found), *unit_judge.problems(claims, found), *_binds(claims, found)]
     sentences += [
-        f"{claims['host']} lacks {each['path']}, which {each['made_by']} makes; run that first"
+        f"[HOST_PREREQUISITE_MISSING] {claims['host']} lacks {each['path']}, which {each['made_by']} makes; "
+        "run that first"
         for each in claims.get("needs", [])
         if each["path"] in found["lacks"]
     ]
@@ -39,7 +40,10 @@ def _ports(claims, found):
                 continue
             if _is_ours(each, claims) or (each["process"] or {}).get("unit") in clusters:
                 continue
-            text = f"{claim['label']}: port {each['port']} of {claims['host']} is served by {_server(each)}"
+            text = (
+                f"[HOST_PORT_IN_USE] {claim['label']}: port {each['port']} of {claims['host']} is served "
+                f"by {_server(each)}"
+            )
             yield f"{text}; {_way_out(each['process'], found, each['port'])}, or write another {claim['variable']}"
             break
 
@@ -129,12 +133,14 @@ def _clusters(claims, found):
             older = [each.split("/")[0] for each in ours if each.split("/")[1] == name]
             if older:
                 yield (
-                    f"postgresql_version: {text}; a run brings no cluster to PostgreSQL {older[0]}: write '{version}', "
+                    f"[HOST_POSTGRESQL_VERSION_MISMATCH] postgresql_version: {text}; "
+                    f"a run brings no cluster to PostgreSQL {older[0]}: write '{version}', "
                     f"or another citus_cluster and {claim['variable']}"
                 )
                 continue
             yield (
-                f"{claim['label']}: {text}; write another {claim['variable']}, or give that cluster another "
+                f"[HOST_POSTGRESQL_PORT_CONFLICT] {claim['label']}: {text}; write another {claim['variable']}, "
+                "or give that cluster another "
                 f"(pg_conftool {version} {name} set port N; pg_ctlcluster {version} {name} restart), or drop it if "
                 f"nobody needs its data (pg_dropcluster --stop {version} {name})"
             )
@@ -154,7 +160,8 @@ def _folders(claims, found):
             if process["is_sentinel"] or process["pid"] in known:
                 continue
             yield (
-                f"{claim['label']}: {claim['path']} of {claims['host']} is the folder of {_who(process)}; "
+                f"[HOST_DIRECTORY_IN_USE] {claim['label']}: {claim['path']} of {claims['host']} is the folder of "
+                f"{_who(process)}; "
                 f"{_way_out(process, found)}, or write another {claim['variable']}"
             )
             break
@@ -176,7 +183,8 @@ def _at_boot(claims, found):
                 claim, what = one, f"port {each['port']}"
         if claim:
             yield (
-                f"{claim['label']}: {what} of {claims['host']} is that of {each['unit']} ({each['program']} "
+                f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {what} of {claims['host']} is that of {each['unit']} "
+                f"({each['program']} "
                 f"{each['conf']}) too, which does not run and starts at boot; disable it (systemctl disable "
                 f"{each['unit']}), or write another {claim['variable']}"
             )
@@ -187,7 +195,8 @@ def _units(claims, found):
         file = found["units"].get(claim["unit"])
         if file and file["program"] != claim["program"]:
             yield (
-                f"{claim['label']}: {claims['host']} has a unit file of its own, {file['path']}, which runs "
+                f"[UNIT_FILE_OVERRIDDEN] {claim['label']}: {claims['host']} has a unit file of its own, "
+                f"{file['path']}, which runs "
                 f"{file['program'] or 'nothing'} in place of the {claim['unit']} of {claim.get('of', 'the package')}; "
                 "stop what it runs and take the file away"
             )
@@ -202,7 +211,10 @@ def _binds(claims, found):
         if not missing:
             continue
         has = ", ".join(found["own"]) or "none but the loopback's"
-        problem = f"{claim['label']}: {claims['host']} has no address {' and no '.join(missing)} (it has {has})"
+        problem = (
+            f"[HOST_ADDRESS_MISSING] {claim['label']}: {claims['host']} has no address "
+            f"{' and no '.join(missing)} (it has {has})"
+        )
         instead = [_instead(each, found["own"]) if each in missing else each for each in claim["addresses"]]
         instead = [each for each in dict.fromkeys(instead) if each]
         text = f"[{', '.join(instead or ['127.0.0.1'])}]" if claim["is_list"] else (instead or ["one that it has"])[0]

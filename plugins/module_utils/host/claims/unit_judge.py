@@ -3,6 +3,7 @@
 import shlex
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 
 # What the package's command says too.
 HARMLESS = {"--supervised": None, "--daemonize": "no"}
@@ -17,11 +18,12 @@ def problems(claims, found):
         if commands and not (own and own["program"] != claim["program"]):
             text = _command(claim, commands)
             if text:
-                yield f"{commands[-1]['path']} of {claims['host']} {text}"
+                yield with_prefix(f"{commands[-1]['path']} of {claims['host']}", text)
         for each in overrides.get("User") or []:
             if claim.get("user") and each["value"] != claim["user"]:
                 yield (
-                    f"{each['path']} of {claims['host']} lets {claim['unit']} run as {each['value']}, and its files "
+                    f"[UNIT_USER_OVERRIDDEN] {each['path']} of {claims['host']} lets {claim['unit']} run as "
+                    f"{each['value']}, and its files "
                     f"and its data belong to {claim['user']}; take User out there"
                 )
 
@@ -30,18 +32,30 @@ def _command(claim, commands):
     """Return what is wrong with the commands of a unit, '' where nothing is."""
     unit, line = claim["unit"], commands[-1]["value"]
     if len(commands) > 1:
-        return f"gives {unit} a second ExecStart, with which systemd does not start it; take it out there"
+        return (
+            f"[UNIT_EXECSTART_DUPLICATE] gives {unit} a second ExecStart, with which systemd does not start it; "
+            "take it out there"
+        )
     if not claim.get("conf"):
         # the line is not shown: exporters are told passwords there
-        return f"has its own ExecStart for {unit}, so that what a run writes does not count; take it out there"
+        return (
+            f"[UNIT_EXECSTART_OVERRIDDEN] has its own ExecStart for {unit}, so that what a run writes does not count; "
+            "take it out there"
+        )
     words = _split(line.lstrip("-@:+!|"))
     # one that calls the program, such as numactl, is the operator's own affair
     words = words[words.index(claim["program"]) :] if claim["program"] in words else words
     if words[:1] != [claim["program"]]:
-        return f"lets {unit} run {words[0] if words else 'nothing'}, not {claim['program']}; take it out there"
+        return (
+            f"[UNIT_PROGRAM_OVERRIDDEN] lets {unit} run {words[0] if words else 'nothing'}, not {claim['program']}; "
+            "take it out there"
+        )
     if words[1:2] != [claim["conf"]]:
         other = words[1] if words[1:] and not words[1].startswith("-") else "no file"
-        return f"lets {unit} read {other}, not {claim['conf']}, which the inventory makes; take it out there"
+        return (
+            f"[UNIT_CONFIG_FILE_OVERRIDDEN] lets {unit} read {other}, not {claim['conf']}, which the inventory makes; "
+            "take it out there"
+        )
     options = [
         (name, value)
         for name, value in _options(words[2:])
@@ -55,7 +69,9 @@ def _command(claim, commands):
     )
     shown = " ".join(_shown(*each) for each in options)
     instead = f"write {write} and take" if write else "take"
-    return f"starts {unit} with {shown}, which wins over the inventory; {instead} it out there"
+    return (
+        f"[UNIT_OPTIONS_OVERRIDDEN] starts {unit} with {shown}, which wins over the inventory; {instead} it out there"
+    )
 
 
 def _shown(name, value):
