@@ -23,11 +23,11 @@ EXAMPLES: |
       msg: "{{ ['citus1', 'citus2'] | cistern.core.citus_certificates_due(told) }}"
     vars:
       told:
-        citus1: {__citus_observed: {node: {tls: {why: it has none}}}}
+        citus1: {__citus_observed: {node: {tls: {why: "[TLS_CERT_MISSING] it has none"}}}}
         citus2: {__citus_observed: {node: {tls: {why: ''}}}}
 RETURN:
   _value:
     description: The reasons.
     type: list
     elements: str
-    sample: [it has none]
+    sample: ["[TLS_CERT_MISSING] it has none"]

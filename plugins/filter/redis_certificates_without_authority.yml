@@ -23,8 +23,8 @@ EXAMPLES: |
       msg: "{{ ['redis1', 'redis2'] | cistern.core.redis_certificates_without_authority(known) }}"
     vars:
       known:
-        redis1: {__redis_observed: {instance: {certificate: it has none}}}
-        redis2: {__redis_observed: {instance: {certificate: its CA is not on the controller}}}
+        redis1: {__redis_observed: {instance: {certificate: "[TLS_CERT_MISSING] it has none"}}}
+        redis2: {__redis_observed: {instance: {certificate: "[TLS_CA_MISSING] its CA is not on the controller"}}}
 RETURN:
   _value:
     description: The names of the hosts.

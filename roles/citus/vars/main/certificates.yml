@@ -27,5 +27,5 @@ __citus_due: "{{ __citus_reported.tls.why != '' }}"
 __citus_whys: "{{ ansible_play_hosts_all | cistern.core.citus_certificates_due(hostvars) }}"
 __citus_any_due: "{{ __citus_whys != [] }}"
 __citus_ca_is_lost: >-
-  {{ __citus_ca == '' and __citus_whys | reject('equalto', 'it has none') | list != []
-     or 'its certificate is of a CA that is trusted no more' in __citus_whys }}
+  {{ __citus_ca == '' and __citus_whys | reject('contains', '[TLS_CERT_MISSING]') | list != []
+     or __citus_whys | select('contains', '[TLS_CERT_UNTRUSTED]') | list != [] }}
