@@ -4,6 +4,7 @@ import ipaddress
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, due, restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 
@@ -104,7 +105,7 @@ def citus_backup_timers(timers, file, unit, declared):
 def citus_restore_problems(registers, hosts, hostvars):
     """Return what came up on the hosts of a restore in the registers of its phases, each with the host's name."""
     found = [(host, (hostvars[host].get(name) or {}).get("problem", "")) for name in registers for host in hosts]
-    return [f"{host}: {problem}" for host, problem in found if problem]
+    return [with_context(host, problem) for host, problem in found if problem]
 
 
 class FilterModule:

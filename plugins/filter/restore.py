@@ -29,7 +29,9 @@ def redis_restore_families(names, declared):
             found[key].append(Pattern(known[name]["key"]).regex().decode())
         else:
             meant = did_you_mean(name, known)
-            found["errors"].append(f"redis_restore_families: there is no key family {name}{meant}")
+            found["errors"].append(
+                f"[RESTORE_UNKNOWN_FAMILY] redis_restore_families: there is no key family {name}{meant}"
+            )
     return found
 
 
@@ -48,7 +50,7 @@ def redis_restore_source(backup):
 
 def redis_backup_lines(snapshots):
     """Return backups as lines for an operator, the newest first."""
-    return [_line(each) for each in snapshots] or ["there is no backup"]
+    return [_line(each) for each in snapshots] or ["[BACKUP_REPOSITORY_EMPTY] there is no backup"]
 
 
 def _line(snapshot):

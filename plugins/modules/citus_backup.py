@@ -4,6 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
 
@@ -39,9 +40,9 @@ SPEC = {
     "name": {"type": "str", "default": ""},
 }
 SENTENCES = {
-    "full": "take a full backup of this node",
-    "differential": "back up what has changed on this node since the last full backup",
-    "point": "make a restore point of all nodes",
+    "full": "[BACKUP_CREATE] take a full backup of this node",
+    "differential": "[BACKUP_CREATE] back up what has changed on this node since the last full backup",
+    "point": "[BACKUP_CREATE_RESTORE_POINT] make a restore point of all nodes",
 }
 
 
@@ -55,7 +56,8 @@ def main():
     try:
         found = programs.run(params["verb"], {"name": params["name"]} if params["name"] else {})
     except Refused as error:
-        module.fail_json(msg=f"No backup: {error}. See journalctl -u '{params['unit']}@*'", steps=[])
+        problem = with_context("No backup", with_default("[BACKUP_FAILED]", error))
+        module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
     module.exit_json(changed=True, steps=[found["text"]])
 
 

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
 
@@ -96,9 +97,12 @@ def take(params, programs):
     if phase == "finish" and params["problems"]:
         if params["plan"].get("let_in"):
             problems = "; ".join(params["problems"])
-            raise Failed(f"{problems}. Other nodes have let clients in already, so nothing is taken back")
+            raise Failed(
+                f"{problems}. [RESTORE_ROLLBACK_REFUSED] Other nodes have let clients in already, "
+                "so nothing is taken back"
+            )
         restore.take_back()
-        return ["have everything as it was"], [], ""
+        return ["[RESTORE_ROLL_BACK] have everything as it was"], [], ""
     steps = [describe(phase, params["node"], params["plan"])]
     if phase == "prove":
         return steps, [], "; ".join(restore.prove())
@@ -121,11 +125,14 @@ def main():
             module.exit_json(changed=bool(steps), steps=steps, problem="", journal={})
         result["steps"], result["notes"], result["problem"] = take(params, programs)
     except ERRORS as error:
-        result["problem"] = citus_sql.sentence(error) if isinstance(error, citus_sql.Error) else str(error)
+        reason = citus_sql.sentence(error) if isinstance(error, citus_sql.Error) else error
+        result["problem"] = with_default("[RESTORE_FAILED]", reason)
         if params["phase"] == "observe":
-            module.fail_json(msg=f"Nothing was changed: {result['problem']}", steps=[])
+            module.fail_json(msg=with_context("Nothing was changed", result["problem"]), steps=[])
         if params["phase"] == "finish":
-            module.fail_json(msg=f"{result['problem']}. Run this again, which goes on", changed=True, steps=[])
+            module.fail_json(
+                msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Run this again, which goes on", changed=True, steps=[]
+            )
     module.exit_json(changed=bool(result["steps"]), journal=journals.read(params["state"]), **result)
 
 

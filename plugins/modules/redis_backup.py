@@ -6,6 +6,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
 
 DOCUMENTATION = r"""
@@ -50,7 +51,9 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     unit, path = module.params["unit"], module.params["result"]
     if module.check_mode:
-        module.exit_json(changed=True, steps=[f"start {unit}: where the instance has the turn, a backup is taken"])
+        module.exit_json(
+            changed=True, steps=[f"[BACKUP_CREATE] start {unit}: where the instance has the turn, a backup is taken"]
+        )
     before = _read(path)
     if module.params.get("moment"):
         text = json.dumps({"set": module.params["moment"]})
@@ -60,10 +63,14 @@ def main():
     except RuntimeError as error:
         found = _read(path)
         text = found["text"] if found != before and "text" in found else str(error)
-        module.fail_json(msg=f"No backup: {text}. See journalctl -u {unit}", steps=[])
+        problem = with_context("No backup", with_default("[BACKUP_FAILED]", text))
+        module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
     found = _read(path)
     if found == before:
-        module.fail_json(msg=f"No backup: {unit} ended and left no result; see journalctl -u {unit}", steps=[])
+        module.fail_json(
+            msg=f"[BACKUP_RESULT_MISSING] No backup: {unit} ended and left no result; see journalctl -u {unit}",
+            steps=[],
+        )
     module.exit_json(changed=found["took"], steps=[found["text"]], took=found["took"], snapshot=found["snapshot"])
 
 

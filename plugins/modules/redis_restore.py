@@ -6,6 +6,7 @@ import signal
 import time
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -89,7 +90,7 @@ SPEC = {
 
 def stopped(number, _frame):
     """A run that is told to end puts back what it changed."""
-    raise Failed(f"the run was ended by {signal.Signals(number).name}")
+    raise Failed(f"[RESTORE_INTERRUPTED] the run was ended by {signal.Signals(number).name}")
 
 
 def run(module):
@@ -112,7 +113,8 @@ def run(module):
     found = programs.run("list", {"from": meant or params["backup"], "source": source})
     if "parts" in found["snapshot"]:
         raise Refused(
-            f"backup {found['snapshot']['id']} is one of a cluster, and {params['deployment']['name']} is none"
+            f"[RESTORE_REQUIRES_CLUSTER] backup {found['snapshot']['id']} is one of a cluster, "
+            f"and {params['deployment']['name']} is none"
         )
     want: Want = {
         "deployment": params["deployment"],
@@ -185,9 +187,11 @@ def main():
     try:
         run(module)
     except (Refused, Failed) as error:
-        module.fail_json(msg=f"Nothing was restored, and nothing was changed: {error}.", steps=[])
+        problem = with_default("[RESTORE_FAILED]", error)
+        module.fail_json(msg=with_context("Nothing was restored, and nothing was changed", f"{problem}."), steps=[])
     except ERRORS as error:
-        module.fail_json(msg=f"Nothing was restored: {error}.", steps=[])
+        problem = with_default("[RESTORE_FAILED]", error)
+        module.fail_json(msg=with_context("Nothing was restored", f"{problem}."), steps=[])
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ import sys
 import time
 
 from ..host import atomic
+from ..host.codes import with_context, with_default
 from .errors import BackupFailed, NotReachable
 
 # A run waits for another of the same instance, such as a verification that has begun.
@@ -84,7 +85,7 @@ class Job:
                     break
                 except BlockingIOError as error:
                     if time.monotonic() > until:
-                        raise BackupFailed("another run of this backup does not end") from error
+                        raise BackupFailed("[BACKUP_LOCK_TIMEOUT] another run of this backup does not end") from error
                     time.sleep(0.5)
             yield
 
@@ -109,12 +110,13 @@ def run(verb, main, kind):
     try:
         found = main(job)
     except (BackupFailed, OSError) as error:
-        job.result(verb, ok=False, text=str(error), unreachable=isinstance(error, NotReachable))
-        sys.exit(f"{job.deployment}: {verb}: {error}")
+        text = with_default("[BACKUP_FAILED]", error)
+        job.result(verb, ok=False, text=text, unreachable=isinstance(error, NotReachable))
+        sys.exit(with_context(f"{job.deployment}: {verb}", text))
     finally:
         _wait_alone()
     job.result(verb, ok=True, **found)
-    print(f"{job.deployment}: {found['text']}", flush=True)
+    print(with_context(job.deployment, found["text"]), flush=True)
 
 
 def _wait_alone():

@@ -22,7 +22,7 @@ def moment(wanted):
     try:
         return datetime.fromisoformat(f"{found[1]}T{found[2]}{zone}").timestamp()
     except ValueError as error:
-        raise BackupFailed(f"{wanted} is no time: {error}") from error
+        raise BackupFailed(f"[RESTORE_TIME_INVALID] {wanted} is no time: {error}") from error
 
 
 def clock(at):

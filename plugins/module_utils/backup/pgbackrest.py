@@ -21,33 +21,37 @@ MEANINGS = (
     (
         r"'sftp' is not allowed",
         BackupFailed,
-        "this pgBackRest knows no SFTP, which came with 2.46: take a newer package",
+        "[BACKUP_SFTP_UNSUPPORTED] this pgBackRest knows no SFTP, which came with 2.46: take a newer package",
     ),
     (
         # where one file is damaged, those of the stanza are understood
         r"key/value found outside of section|unable to load info file[\s\S]*unable to flush",
         NotReachable,
-        "the repository does not take this password",
+        "[BACKUP_WRONG_PASSWORD] the repository does not take this password",
     ),
-    (r"failed with 404", NotReachable, "the bucket is not there"),
-    (r"failed with 403|authentication failed", NotReachable, "the repository refuses it"),
-    (r"certificate|TLS error", NotReachable, "the certificate of the repository is not trusted"),
+    (r"failed with 404", NotReachable, "[BACKUP_BUCKET_MISSING] the bucket is not there"),
+    (r"failed with 403|authentication failed", NotReachable, "[BACKUP_ACCESS_DENIED] the repository refuses it"),
+    (
+        r"certificate|TLS error",
+        NotReachable,
+        "[BACKUP_CERTIFICATE_UNTRUSTED] the certificate of the repository is not trusted",
+    ),
     (
         r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2",
         NotReachable,
-        "the repository does not answer",
+        "[BACKUP_REPOSITORY_UNREACHABLE] the repository does not answer",
     ),
-    (r"No space left|quota|failed with 507", BackupFailed, "the repository is full"),
+    (r"No space left|quota|failed with 507", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
     (
         r"do not match (the database|stanza version)",
         OtherCluster,
-        "the repository has backups of another database cluster by this name",
+        "[BACKUP_STANZA_MISMATCH] the repository has backups of another database cluster by this name",
     ),
     (
         r"checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|unexpected eof|invalid JSON"
         r"|protocol: unable to open missing",
         Damaged,
-        "the repository is damaged",
+        "[BACKUP_REPOSITORY_CORRUPT] the repository is damaged",
     ),
 )
 
@@ -73,7 +77,9 @@ class PgBackRest:
                 words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds, check=False, cwd="/"
             )
         except subprocess.TimeoutExpired as error:
-            raise NotReachable(f"the repository does not answer within {seconds} s") from error
+            raise NotReachable(
+                f"[BACKUP_REPOSITORY_TIMEOUT] the repository does not answer within {seconds} s"
+            ) from error
         if done.returncode:
             raise failure(done.stderr.decode("utf-8", "replace"), command, done.returncode)
         return done.stdout.decode("utf-8", "replace")
@@ -101,13 +107,13 @@ def failure(text, command, code=0):
     # names of hosts and paths are in quotes, and headers below stars: they may have any word
     words = re.sub(r"'[^'\n]*'", _without_name, text.split("\n*** ")[0])
     if command == "restore" and "No space left" in words:
-        return BackupFailed(f"the disk of this node is full (pgbackrest {command}: {complaint})")
+        return BackupFailed(f"[RESTORE_DISK_FULL] the disk of this node is full (pgbackrest {command}: {complaint})")
     for pattern, kind, meaning in MEANINGS:
         if re.search(pattern, words, re.IGNORECASE):
             return kind(f"{meaning} (pgbackrest {command}: {complaint})")
     if re.search("unable to load info file", text):
-        return NoRepository(f"there is no stanza (pgbackrest {command}: {complaint})")
-    found = Failure(f"pgbackrest {command}: {complaint}")
+        return NoRepository(f"[BACKUP_STANZA_MISSING] there is no stanza (pgbackrest {command}: {complaint})")
+    found = Failure(f"[BACKUP_PGBACKREST_FAILED] pgbackrest {command}: {complaint}")
     found.code = code
     return found
 

@@ -28,17 +28,25 @@ AWAY = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
 )
 MEANINGS = (
-    (r"wrong password or no key found", NotReachable, "the repository does not take this password"),
-    (r"already locked", Locked, "the repository is locked by another run"),
-    (r"no space left|disk quota|507 Insufficient", BackupFailed, "the repository is full"),
+    (
+        r"wrong password or no key found",
+        NotReachable,
+        "[BACKUP_WRONG_PASSWORD] the repository does not take this password",
+    ),
+    (r"already locked", Locked, "[BACKUP_REPOSITORY_LOCKED] the repository is locked by another run"),
+    (r"no space left|disk quota|507 Insufficient", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
     # OpenSSH says no more where a disk is full
-    (r"SSH_FX_FAILURE", BackupFailed, "the store does not take it, its disk may be full"),
-    (r"read-only file system|permission denied|403 Forbidden|Access Denied", NotReachable, "the repository refuses it"),
-    (r"no snapshot found|no matching ID", BackupFailed, "there is no such snapshot"),
+    (r"SSH_FX_FAILURE", BackupFailed, "[BACKUP_SFTP_WRITE_FAILED] the store does not take it, its disk may be full"),
+    (
+        r"read-only file system|permission denied|403 Forbidden|Access Denied",
+        NotReachable,
+        "[BACKUP_ACCESS_DENIED] the repository refuses it",
+    ),
+    (r"no snapshot found|no matching ID", BackupFailed, "[BACKUP_NOT_FOUND] there is no such snapshot"),
     (
         r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
         Damaged,
-        "the repository is damaged",
+        "[BACKUP_REPOSITORY_CORRUPT] the repository is damaged",
     ),
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
@@ -93,9 +101,12 @@ class Restic:
             why = _complaint(_plain(error.stderr or ""))
             if NO_BUCKET.search(why):
                 raise NotReachable(
-                    f"the bucket is not there; make it, then run playbooks/redis_backup.yml ({why})"
+                    "[BACKUP_BUCKET_MISSING] the bucket is not there; make it, "
+                    f"then run playbooks/redis_backup.yml ({why})"
                 ) from error
-            raise NotReachable(f"the repository does not answer within {seconds} s ({why})") from error
+            raise NotReachable(
+                f"[BACKUP_REPOSITORY_TIMEOUT] the repository does not answer within {seconds} s ({why})"
+            ) from error
         if done.returncode and not (words[0] == "restore" and _owners_alone(done.stderr)):
             raise _failure(done.stderr, words[0])
         return done.stdout
@@ -143,12 +154,13 @@ def _failure(text, verb):
     text = _plain(text)
     complaint = _complaint(text)
     if ABSENT.search(text) and not AWAY.search(text):
-        return NoRepository(f"there is no repository (restic {verb}: {complaint})")
+        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] there is no repository (restic {verb}: {complaint})")
     for pattern, kind, meaning in MEANINGS:
         if re.search(pattern, text, re.IGNORECASE):
             return kind(f"{meaning} (restic {verb}: {complaint})")
-    away = AWAY.search(text) or "unable to open" in text
-    return (NotReachable if away else BackupFailed)(f"restic {verb}: {complaint}")
+    if AWAY.search(text) or "unable to open" in text:
+        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {verb}: {complaint}")
+    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {verb}: {complaint}")
 
 
 def _plain(text):

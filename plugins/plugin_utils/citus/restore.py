@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus.reach im
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.moments import clock, moment
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_open
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 LATEST = "latest"
@@ -20,7 +21,8 @@ def plan(to, found, nodes, journals, source=""):
     begun = {each["point"] for each in journals.values() if not is_open(each)}
     if begun and to not in (LATEST, *begun) and not _means(to, begun, found["points"]):
         return _refused(
-            f"citus_restore_to: a restore to {min(begun)} has begun, and no client is let in; write"
+            f"[RESTORE_IN_PROGRESS] citus_restore_to: a restore to {min(begun)} has begun, "
+            "and no client is let in; write"
             f" {min(begun)}, and it goes on"
         )
     if begun:
@@ -31,19 +33,20 @@ def plan(to, found, nodes, journals, source=""):
         # what is on the nodes needs no repository, which may be away
         return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **so_far} for node in nodes}}
     if found.get("away"):
-        return _refused(f"citus_restore_to: {found['away']}")
+        return _refused(with_context("citus_restore_to", found["away"]))
     try:
         points = _of(found["points"], nodes, source)
         if to == LATEST:
             points = reached({**found, "points": points}) or points
         point = chosen(to, points)
     except BackupFailed as error:
-        return _refused(f"citus_restore_to: {error}")
+        return _refused(with_context("citus_restore_to", error))
     groups = placed(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
         return _refused(
-            f"citus_restore_to: {point['name']} is of {len(point['nodes'])} nodes ({stanzas}), and the inventory has"
+            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: {point['name']} is of {len(point['nodes'])} "
+            f"nodes ({stanzas}), and the inventory has"
             f" {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a cluster comes back with as many as it had"
         )
     addresses = {group: [node["address"], node["port"]] for group, node in groups.items()}
@@ -52,7 +55,10 @@ def plan(to, found, nodes, journals, source=""):
         stanza, timeline, _lsn, _history = point["nodes"][group]
         backup = backup_for(point["nodes"][group], found["backups"].get(stanza, []), point["at"])
         if not backup:
-            errors.append(f"citus_restore_to: the repository has no backup of {stanza} that leads to {point['name']}")
+            errors.append(
+                f"[RESTORE_BASE_BACKUP_MISSING] citus_restore_to: the repository has no backup of {stanza} "
+                f"that leads to {point['name']}"
+            )
             continue
         plans[node["host"]] = {
             "point": point["name"],
@@ -85,7 +91,10 @@ def _of(points, nodes, source):
     known = sorted({each["of"] for each in points})
     own = [node["stanza"] for node in nodes if node["coordinates"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
-        raise BackupFailed(f"the repository has several clusters; write citus_restore_source: {' or '.join(known)}")
+        raise BackupFailed(
+            "[RESTORE_SOURCE_AMBIGUOUS] the repository has several clusters; write citus_restore_source: "
+            f"{' or '.join(known)}"
+        )
     wanted = source or (own or known or [""])[0]
     return [each for each in points if each["of"] == wanted]
 
@@ -114,7 +123,7 @@ def placed(point, nodes):
 def chosen(to, points):
     """Return the restore point that is meant: latest, a name, or the last one up to a time."""
     if not points:
-        raise BackupFailed("the repository has no restore point")
+        raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
     if to == LATEST:
         return points[0]
     named = [each for each in points if each["name"] == to]
@@ -122,11 +131,15 @@ def chosen(to, points):
         return named[0]
     until = moment(to)
     if until is None:
-        raise BackupFailed(f"there is no restore point {to}{did_you_mean(to, [each['name'] for each in points])}")
+        raise BackupFailed(
+            "[RESTORE_POINT_NOT_FOUND] there is no restore point "
+            f"{to}{did_you_mean(to, [each['name'] for each in points])}"
+        )
     before = [each for each in points if each["at"] <= until]
     if not before:
         raise BackupFailed(
-            f"no restore point is as old as {to}; the oldest one is {points[-1]['name']} of {clock(points[-1]['at'])}"
+            f"[RESTORE_TIME_TOO_EARLY] no restore point is as old as {to}; "
+            f"the oldest one is {points[-1]['name']} of {clock(points[-1]['at'])}"
         )
     return before[0]
 
@@ -147,4 +160,4 @@ def lines(found):
     return [
         f"{each['name']}  {clock(each['at'])}  {', '.join(node[0] for node in each['nodes'].values())}"
         for each in reached(found)
-    ] or ["there is no restore point that a backup of every node leads to"]
+    ] or ["[RESTORE_NO_USABLE_POINTS] there is no restore point that a backup of every node leads to"]

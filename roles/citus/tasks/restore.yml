@@ -85,7 +85,7 @@
 - name: Restore | Report what could not be done
   ansible.builtin.assert:
     that: __citus_restore_problems == []
-    fail_msg: "Nothing was restored, and everything is as it was: {{ __citus_restore_problems | join('; ') }}."
+    fail_msg: "[RESTORE_ROLLED_BACK] Nothing was restored, and everything is as it was: {{ __citus_restore_problems | join('; ') }}."
     quiet: true
   run_once: true
   tags: [citus, citus_restore]

@@ -20,7 +20,7 @@
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.took', 'defined')
       | selectattr('__redis_backup_taken.took') | list != []
     fail_msg: >-
-      No instance of {{ redis_backup_now }} has taken a backup; what each of them says stands above. playbooks/doctor.yml says
+      [BACKUP_NOT_TAKEN] No instance of {{ redis_backup_now }} has taken a backup; what each of them says stands above. playbooks/doctor.yml says
       how the deployment is.
     quiet: true
   run_once: true
@@ -31,7 +31,7 @@
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.snapshot.id', 'defined')
       | selectattr('__redis_backup_taken.snapshot.id', 'equalto', '%08x' | format(__redis_backup_moment | int)) | list != []
     fail_msg: >-
-      The backup of {{ redis_backup_now }} is not whole, because a shard was not copied; what each instance says stands above. A
+      [BACKUP_INCOMPLETE] The backup of {{ redis_backup_now }} is not whole, because a shard was not copied; what each instance says stands above. A
       restore takes the newest that is whole.
     quiet: true
   when: redis_deployment == redis_backup_now and __redis_mode.has_slots and __redis_deployment.nodes[0].host == inventory_hostname

@@ -15,7 +15,7 @@
 - name: Drill | Report how long it took
   ansible.builtin.debug:
     msg: >-
-      Backup {{ __redis_restored.snapshot.id }} of {{ redis_drill_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
+      [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_drill_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
       {{ __redis_restored.snapshot.bytes | human_readable }}) serves in {{ redis_drill }} after {{ __redis_restored.seconds }} s
   when: __redis_restored.seconds is defined and not ansible_check_mode
   tags: [redis, redis_drill]

@@ -21,7 +21,7 @@ def main(job):
             # another run may have taken it meanwhile
             if not _has_backup(job):
                 return take(job)
-    return {"text": f"the WAL of {job.stanza} arrives in {job.shown}"}
+    return {"text": f"[BACKUP_WAL_ARCHIVING_OK] the WAL of {job.stanza} arrives in {job.shown}"}
 
 
 def _has_backup(job):

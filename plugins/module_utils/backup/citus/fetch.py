@@ -19,11 +19,14 @@ def main(job):
     with job.locked("restore.lock"):
         request = job.request()
         if not request:
-            raise BackupFailed("nothing is asked for: another run took the request")
+            raise BackupFailed("[RESTORE_REQUEST_MISSING] nothing is asked for: another run took the request")
         with repository(job, request) as pgbackrest:
             found = restored(job, pgbackrest, request)
     rows = sum(found["tables"].values())
-    return {"text": f"{request['point']} is restored: {len(found['tables'])} tables, {rows} rows", **found}
+    return {
+        "text": f"[RESTORE_FETCH] {request['point']} is restored: {len(found['tables'])} tables, {rows} rows",
+        **found,
+    }
 
 
 def restored(job, pgbackrest, request):
@@ -42,16 +45,20 @@ def restored(job, pgbackrest, request):
             if "addresses" in request:
                 trial.settle(request["addresses"])
     except (client.Error, client.Absent) as error:
-        raise BackupFailed(f"the restored server: {client.sentence(error)}") from error
+        raise BackupFailed(f"[RESTORE_QUERY_FAILED] the restored server: {client.sentence(error)}") from error
     return found
 
 
 def _compare(found, group):
     if group not in (None, found["group"]):
-        raise BackupFailed(f"what was restored is node group {found['group']}, and this is to be {group}")
+        raise BackupFailed(
+            f"[RESTORE_WRONG_NODE_GROUP] what was restored is node group {found['group']}, and this is to be {group}"
+        )
     if found["missing"]:
         several = ", ".join(found["missing"][:5])
-        raise BackupFailed(f"the backup lacks {len(found['missing'])} shards of this node, such as {several}")
+        raise BackupFailed(
+            f"[BACKUP_SHARDS_MISSING] the backup lacks {len(found['missing'])} shards of this node, such as {several}"
+        )
 
 
 def _goes_on(folder):

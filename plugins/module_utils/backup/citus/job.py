@@ -26,4 +26,4 @@ class Job(job.Job):
             with contextlib.closing(client.connect(where)) as connection:
                 yield connection
         except (client.Error, client.Absent) as error:
-            raise BackupFailed(f"the server of this node: {client.sentence(error)}") from error
+            raise BackupFailed(f"[BACKUP_QUERY_FAILED] the server of this node: {client.sentence(error)}") from error

@@ -15,7 +15,11 @@ SOURCE = "/tmp/source"
 def main(job):
     with repository(job, job.request()) as pgbackrest:
         found = pgbackrest.info()
-    return {"text": f"{len(points(found))} restore points", "points": points(found), "backups": backups(found)}
+    return {
+        "text": f"[BACKUP_LIST] {len(points(found))} restore points",
+        "points": points(found),
+        "backups": backups(found),
+    }
 
 
 @contextlib.contextmanager

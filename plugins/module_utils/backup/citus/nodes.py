@@ -51,7 +51,7 @@ def alone(job):
             _wait_alone(coordinator)
         except client.Error as error:
             # a node is worth a backup also where the others are gone
-            yield f"the coordinator did not answer: {client.sentence(error)}"
+            yield f"[BACKUP_COORDINATOR_UNREACHABLE] the coordinator did not answer: {client.sentence(error)}"
             return
         yield ""
 
@@ -60,7 +60,7 @@ def _wait_alone(coordinator):
     until = time.monotonic() + ALONE_SECONDS
     while not client.value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({ALONE})"):
         if time.monotonic() > until:
-            raise BackupFailed("the backup of another node does not end")
+            raise BackupFailed("[BACKUP_CLUSTER_LOCK_TIMEOUT] the backup of another node does not end")
         time.sleep(2)
 
 
@@ -75,7 +75,8 @@ def on_all(connection, command):
     for row in rows:
         if not row["success"]:
             raise BackupFailed(
-                f"{row['nodename']} {row['nodeport']} does not answer: {' '.join(row['result'].split())}"
+                f"[BACKUP_NODE_UNREACHABLE] {row['nodename']} {row['nodeport']} does not answer: "
+                f"{' '.join(row['result'].split())}"
             )
     return {(row["nodename"], row["nodeport"]): (row["groupid"], json.loads(row["result"])) for row in rows}
 

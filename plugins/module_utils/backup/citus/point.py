@@ -48,18 +48,29 @@ def main(job):
             raise
         metrics.report(job, point={"ok": True, "at": at, "made": at, "name": name})
     seconds = time.time() - at
-    later = "" if noted else "; it is listed when the backup has ended that is being taken"
-    return {"text": f"restore point {name} on {len(record['nodes'])} nodes in {seconds:.1f} s{later}", "name": name}
+    later = (
+        "" if noted else "; [BACKUP_POINT_LISTING_DEFERRED] it is listed when the backup has ended that is being taken"
+    )
+    return {
+        "text": (
+            f"[BACKUP_CREATE_RESTORE_POINT] restore point {name} on {len(record['nodes'])} nodes in {seconds:.1f} "
+            f"s{later}"
+        ),
+        "name": name,
+    }
 
 
 def _is_new(job, name):
     """Refuse a name that there is: a restore ends at the first point of it, which may be another one on each node."""
     if not re.fullmatch(NAME, name):
-        raise BackupFailed(f"{name!r} is no name of a restore point; write up to 63 letters, digits, dots, - and _")
+        raise BackupFailed(
+            f"[BACKUP_POINT_NAME_INVALID] {name!r} is no name of a restore point; write up to 63 letters, "
+            "digits, dots, - and _"
+        )
     noted = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
     known = job.remembered()
     if name in [*known.get("points", {}), *known.get("names", [])] or any(f"{PREFIX}{name}" in each for each in noted):
-        raise BackupFailed(f"there is a restore point {name}; write another name")
+        raise BackupFailed(f"[BACKUP_POINT_EXISTS] there is a restore point {name}; write another name")
 
 
 def make(job, connection, name, at):
@@ -69,7 +80,10 @@ def make(job, connection, name, at):
     stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
     if unknown:
-        raise BackupFailed(f"the inventory has no {' and no '.join(unknown)}, which the cluster has: it has no backup")
+        raise BackupFailed(
+            f"[BACKUP_UNKNOWN_NODE] the inventory has no {' and no '.join(unknown)}, which the cluster has: "
+            "it has no backup"
+        )
     nodes.patiently(lambda: _create(job, connection, name))
     _wait_archived(connection, nodes.on_all(connection, SWITCH))
     return {
@@ -101,7 +115,10 @@ def _wait_archived(connection, segments):
             return
         if time.monotonic() > until:
             names = " and ".join(address for address, _port in late)
-            raise BackupFailed(f"the WAL of {names} does not get into the repository; the log of the server says why")
+            raise BackupFailed(
+                f"[BACKUP_WAL_ARCHIVE_TIMEOUT] the WAL of {names} does not get into the repository; "
+                "the log of the server says why"
+            )
         time.sleep(0.5)
 
 

@@ -27,7 +27,8 @@ def _made(job, upgrade):
         if not upgrade:
             config, stanza = job.config, job.stanza
             raise BackupFailed(
-                f"the repository has backups of another database cluster as {stanza}: bring them back with"
+                "[BACKUP_STANZA_MISMATCH] the repository has backups of another database cluster as "
+                f"{stanza}: bring them back with"
                 " playbooks/citus_restore.yml, or begin anew beside them: sudo -u postgres pgbackrest"
                 f" --config={config} --stanza={stanza} stanza-upgrade"
             ) from error
@@ -40,5 +41,7 @@ def _made(job, upgrade):
     except Failure as error:
         if error.code != NO_ARCHIVE:
             raise
-        return f"{job.shown} takes the WAL of {job.stanza} when its server has restarted"
-    return f"{job.shown} takes the WAL of {job.stanza}"
+        return (
+            f"[BACKUP_ARCHIVING_NEEDS_RESTART] {job.shown} takes the WAL of {job.stanza} when its server has restarted"
+        )
+    return f"[BACKUP_WAL_ARCHIVING_OK] {job.shown} takes the WAL of {job.stanza}"

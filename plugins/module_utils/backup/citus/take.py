@@ -32,7 +32,8 @@ def take(job):
     if newest and newest.get("error"):
         metrics.report(job, run={"ok": False, "at": begun})
         raise Damaged(
-            f"{newest['label']} is taken, and has pages whose checksum is wrong: look at the disk of this node"
+            f"[BACKUP_PAGE_CHECKSUM_ERRORS] {newest['label']} is taken, "
+            "and has pages whose checksum is wrong: look at the disk of this node"
         )
-    text = f"{job.stanza} is backed up, {size}, in {time.time() - began:.1f} s"
+    text = f"[BACKUP_CREATE] {job.stanza} is backed up, {size}, in {time.time() - began:.1f} s"
     return {"text": f"{text}; {note}" if note else text, "label": newest["label"] if newest else ""}

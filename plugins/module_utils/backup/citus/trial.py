@@ -190,5 +190,5 @@ def _reason(log):
     lines = [line for line in lines if "the database system is" not in line]
     text = (lines or ["it says nothing"])[-1]
     if "recovery ended before configured recovery target" in text:
-        return "the WAL in the repository does not reach the restore point"
-    return f"the restored server ended: {text}"
+        return "[RESTORE_WAL_INCOMPLETE] the WAL in the repository does not reach the restore point"
+    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the restored server ended: {text}"

@@ -36,7 +36,7 @@ def _verified(job, folder):
     found = job.pgbackrest.info()
     backups = listing.backups(found).get(job.stanza, [])
     if not backups:
-        raise BackupFailed("there is no backup of this node yet")
+        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] there is no backup of this node yet")
     for point in listing.points(found):
         for node in point["nodes"].values():
             backup = backup_for(node, backups, point["at"]) if node[0] == job.stanza else None
@@ -51,7 +51,8 @@ def _restored(job, folder, backup, target):
     free = shutil.disk_usage(beside).free
     if free < backup["bytes"] + SPARE:
         raise BackupFailed(
-            f"{beside} has {free >> 20} MiB free, and the restored node takes {backup['bytes'] >> 20} MiB: make room,"
+            f"[BACKUP_DISK_SPACE_LOW] {beside} has {free >> 20} MiB free, "
+            f"and the restored node takes {backup['bytes'] >> 20} MiB: make room,"
             " or write verify: '' into citus_backup, and try it elsewhere"
         )
     shutil.rmtree(folder, ignore_errors=True)
@@ -60,4 +61,4 @@ def _restored(job, folder, backup, target):
     request = {"folder": folder, "tablespaces": f"{folder}.tablespaces", "label": backup["label"], **target}
     tables = restored(job, job.pgbackrest, request)["tables"]
     until = f" to {target['point']}" if target["point"] else ""
-    return f"{backup['label']} is restored{until}: {len(tables)} tables, {sum(tables.values())} rows"
+    return f"[BACKUP_VERIFY] {backup['label']} is restored{until}: {len(tables)} tables, {sum(tables.values())} rows"

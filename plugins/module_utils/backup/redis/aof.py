@@ -42,7 +42,9 @@ def copy(job, folder):
         except FileNotFoundError:  # it was rewritten, and the former part is gone
             continue
     else:
-        raise BackupFailed(f"the server rewrites {source} again and again; see auto-aof-rewrite-percentage")
+        raise BackupFailed(
+            f"[BACKUP_AOF_UNSTABLE] the server rewrites {source} again and again; see auto-aof-rewrite-percentage"
+        )
     # the manifest last, as the server has it: what it names is there
     name = f"{job.aof['file']}.manifest"
     shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
@@ -87,7 +89,7 @@ def cut(folder, moment):
     """Cut the copy in the folder of a backup behind a second; return the name of its file, as the server calls it."""
     path = _manifest_path(folder)
     if not path:
-        raise BackupFailed("this backup has no append-only file")
+        raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
     _run("--truncate-to-timestamp", str(int(moment)), path)
     return os.path.basename(path).removesuffix(".manifest")
 
@@ -102,4 +104,7 @@ def _run(*words):
     done = subprocess.run([CHECK, *words], input="y\n", capture_output=True, text=True, errors="replace", check=False)
     if done.returncode:
         lines = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()]
-        raise Damaged(f"redis-check-aof finds the append-only file damaged: {(lines or ['it says nothing'])[-1]}")
+        raise Damaged(
+            "[BACKUP_AOF_CORRUPT] redis-check-aof finds the append-only file damaged: "
+            f"{(lines or ['it says nothing'])[-1]}"
+        )

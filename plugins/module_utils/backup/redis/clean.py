@@ -8,5 +8,10 @@ def main(job):
         try:
             job.clean()
         except BackupFailed as error:
-            return {"text": f"a lock may be left in the repository, which the next run takes away: {error}"}
-    return {"text": "nothing is left of the run that failed"}
+            return {
+                "text": (
+                    "[BACKUP_UNLOCK_FAILED] a lock may be left in the repository, which the next run takes away: "
+                    f"{error}"
+                )
+            }
+    return {"text": "[BACKUP_CLEAN_UP] nothing is left of the run that failed"}

@@ -6,6 +6,7 @@ What is asked for stands in a file that root leaves in the state folder, and whi
 import os
 import shutil
 
+from ...host.codes import with_context
 from ..errors import BackupFailed, Damaged
 from ..moments import clock
 from . import aof, rdb
@@ -31,14 +32,14 @@ def main(job):
             with Shadow(folder, manifest["memory"]) as shadow:
                 problems = list(differences(shadow, manifest))
             if problems:
-                raise Damaged(f"backup {found['id']}: " + "; ".join(problems))
+                raise Damaged(with_context(f"backup {found['id']}", "; ".join(problems)))
             if moment:
                 manifest = _as_of(folder, manifest, moment)
         except BaseException:
             shutil.rmtree(folder, ignore_errors=True)
             raise
     of = clock(moment or found["at"])
-    text = f"backup {found['id']} of {of} is here and whole: {manifest['keys']} keys"
+    text = f"[RESTORE_FETCH] backup {found['id']} of {of} is here and whole: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "redis": manifest["redis"]}
     return {"text": text, "folder": folder, "snapshot": found, "memory": manifest["memory"], **more}
 
@@ -47,7 +48,7 @@ def _part(found, was):
     """Return the copy of a shard by the id that it had at first: a tag that is added meanwhile makes another one."""
     [part] = [each for each in found["parts"] if each["was"] == was] or [None]
     if part is None:
-        raise BackupFailed(f"backup {found['id']} has no copy {was} any more")
+        raise BackupFailed(f"[BACKUP_SHARD_COPY_MISSING] backup {found['id']} has no copy {was} any more")
     return part
 
 

@@ -18,7 +18,7 @@ def main(job):
         restic, series = job.source(request)
         found = listed(restic.snapshots(series))
         wanted = chosen(found, request["from"]) if request.get("from") else None
-    return {"text": f"{len(found)} backups", "snapshots": found, "snapshot": wanted}
+    return {"text": f"[BACKUP_LIST] {len(found)} backups", "snapshots": found, "snapshot": wanted}
 
 
 def chosen(found, wanted):
@@ -33,19 +33,21 @@ def chosen(found, wanted):
         return named[0]
     taken = usable(found)
     if not taken:
-        raise BackupFailed("the repository has no backup of this deployment")
+        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository has no backup of this deployment")
     if wanted == "latest":
         return taken[0]
     if until is None:
         newest = f"{taken[0]['id']} of {clock(taken[0]['at'])}"
-        raise BackupFailed(f"there is no backup {wanted}; the newest one is {newest}")
+        raise BackupFailed(f"[BACKUP_NOT_FOUND] there is no backup {wanted}; the newest one is {newest}")
     # the first that was taken after it, of those whose append-only file reaches back so far
     reaches = [each for each in taken if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
     if reaches:
         return {**reaches[-1], "moment": int(until)}
     before = [each for each in taken if each["at"] <= until]
     if not before:
-        raise BackupFailed(f"no backup is as old as {wanted}; the oldest one is of {clock(taken[-1]['at'])}")
+        raise BackupFailed(
+            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest one is of {clock(taken[-1]['at'])}"
+        )
     return before[0]
 
 

@@ -42,7 +42,9 @@ def fetch(job, client, path):
             copier.kill()
     if copier.returncode:
         lines = [line for line in output.splitlines() if line.strip()]
-        raise BackupFailed(f"the server did not give its data: {lines[-1] if lines else copier.returncode}")
+        raise BackupFailed(
+            f"[BACKUP_TRANSFER_FAILED] the server did not give its data: {lines[-1] if lines else copier.returncode}"
+        )
     return latencies
 
 
@@ -57,7 +59,7 @@ def _watched(copier, client, path):
         if now != size:
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
-            raise BackupFailed(f"the server has sent nothing for {STALLED_SECONDS} s")
+            raise BackupFailed(f"[BACKUP_TRANSFER_STALLED] the server has sent nothing for {STALLED_SECONDS} s")
         time.sleep(PING_SECONDS)
     return {"mean": sum(took) / max(1, len(took)), "worst": max(took, default=0), "answers": len(took)}
 
@@ -67,7 +69,8 @@ def room(path, expected):
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < expected + SPARE:
         raise BackupFailed(
-            f"{os.path.dirname(path)} has {free >> 20} MiB free, and the copy may need {(expected + SPARE) >> 20} MiB"
+            f"[BACKUP_DISK_SPACE_LOW] {os.path.dirname(path)} has {free >> 20} MiB free, "
+            f"and the copy may need {(expected + SPARE) >> 20} MiB"
         )
 
 
@@ -76,7 +79,7 @@ def check(path):
     with open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
-        raise Damaged("the copy is no RDB file")
+        raise Damaged("[BACKUP_RDB_HEADER_INVALID] the copy is no RDB file")
     done = subprocess.run([CHECK, path], capture_output=True, text=True, errors="replace", check=False)
     output = done.stdout + done.stderr
     if done.returncode:
@@ -85,8 +88,11 @@ def check(path):
         why = [*found, *output.splitlines()[-1:], f"it ended with {done.returncode}"][0]
         newer = re.search(r"Can't handle RDB format version (\d+)", why)
         if newer:
-            raise BackupFailed(f"the backup is of a newer server: this one does not read the format {newer[1]} of RDB")
-        raise Damaged(f"redis-check-rdb finds the file damaged: {why}")
+            raise BackupFailed(
+                "[BACKUP_RDB_VERSION_UNSUPPORTED] the backup is of a newer server: "
+                f"this one does not read the format {newer[1]} of RDB"
+            )
+        raise Damaged(f"[BACKUP_RDB_CORRUPT] redis-check-rdb finds the file damaged: {why}")
     return {
         "keys": _number(r"(\d+) keys read", output),
         "expires": _number(r"(\d+) expires", output),
@@ -98,5 +104,5 @@ def check(path):
 def _number(pattern, output):
     found = re.search(pattern, output)
     if not found:
-        raise BackupFailed(f"redis-check-rdb does not tell {pattern}")
+        raise BackupFailed(f"[BACKUP_RDB_CHECK_UNPARSABLE] redis-check-rdb does not tell {pattern}")
     return int(found[1])

@@ -14,13 +14,14 @@ LOOK_AGAIN_SECONDS = 20
 
 def main(job):
     with job.locked():
-        text = f"the repository {job.shown} is there"
+        text = f"[BACKUP_REPOSITORY_EXISTS] the repository {job.shown} is there"
         known = job.remembered().get("repository") == job.shown
         if not known and not _made_by_another(job) and job.restic.make():
-            text = f"the repository {job.shown} is made"
+            text = f"[BACKUP_CREATE_REPOSITORY] the repository {job.shown} is made"
         elif not job.restic.is_there():
             raise BackupFailed(
-                f"the repository {job.shown} was there and is gone, with its backups. Bring it back; to begin anew, "
+                f"[BACKUP_REPOSITORY_LOST] the repository {job.shown} was there and is gone, "
+                "with its backups. Bring it back; to begin anew, "
                 f"remove {job.path('facts.json')} on each host of the deployment, and run playbooks/redis_backup.yml"
             )
         job.remember(repository=job.shown)
@@ -44,7 +45,8 @@ def _made_by_another(job):
     if before and not own:
         first = job.nodes[0]["host"]
         raise BackupFailed(
-            f"there is no repository {job.shown}, which {first} makes; run playbooks/redis_backup.yml there"
+            f"[BACKUP_REPOSITORY_NOT_INITIALIZED] there is no repository {job.shown}, which {first} makes; "
+            "run playbooks/redis_backup.yml there"
         )
     return False
 

@@ -25,4 +25,4 @@ def main(job):
             take.forget_copy(job)
         metrics.report(job)
     name = sets.name_of(moment)
-    return {"text": f"the present {keys} keys are saved as {name}", "id": name}
+    return {"text": f"[RESTORE_SAVE_CURRENT_DATA] the present {keys} keys are saved as {name}", "id": name}

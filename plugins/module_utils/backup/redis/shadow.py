@@ -26,7 +26,8 @@ class Shadow:
         free = _available()
         if free < self._limit:
             raise BackupFailed(
-                f"a server for the backup may take {self._limit >> 20} MiB, and this machine has {free >> 20} MiB free"
+                f"[BACKUP_MEMORY_LOW] a server for the backup may take {self._limit >> 20} MiB, "
+                f"and this machine has {free >> 20} MiB free"
             )
 
     def __enter__(self):
@@ -71,7 +72,7 @@ class Shadow:
         while time.monotonic() < until:
             if self._server.poll() is not None:
                 output = self._server.stdout.read()
-                raise Damaged(f"a server does not load the backup: {_complaint(output)}")
+                raise Damaged(f"[BACKUP_LOAD_FAILED] a server does not load the backup: {_complaint(output)}")
             try:
                 if os.path.exists(self._socket) and not self.client(0).info("persistence")["loading"]:
                     self.version = self.client(0).info("server")["redis_version"]
@@ -79,7 +80,7 @@ class Shadow:
             except redis.RedisError:
                 pass
             time.sleep(0.05)
-        raise BackupFailed(f"a server does not load the backup within {LOAD_SECONDS} s")
+        raise BackupFailed(f"[BACKUP_LOAD_TIMEOUT] a server does not load the backup within {LOAD_SECONDS} s")
 
     def client(self, number):
         """Return a client of one of its databases."""

@@ -54,7 +54,8 @@ def observe(job):
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
             raise BackupFailed(
-                f"{node['host']} does not let the backups of its cluster in; run playbooks/redis.yml, then "
+                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} does not let the backups of its cluster in; "
+                "run playbooks/redis.yml, then "
                 f"playbooks/redis_backup.yml ({error})"
             ) from error
         except (redis.RedisError, OSError):
@@ -62,7 +63,7 @@ def observe(job):
         if cluster_nodes.parsed(texts[node["host"]].splitlines())[2]:
             moving.append(node["host"])
     if job.host not in texts:
-        raise BackupFailed(f"{job.host} does not answer where the cluster reaches it")
+        raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} does not answer where the cluster reaches it")
     return Cluster(moving, _shards(texts[job.host]), texts[job.host])
 
 
@@ -80,7 +81,8 @@ def at_rest(job):
             return found
         if time.monotonic() > until:
             raise BackupFailed(
-                f"slots are on their way at {', '.join(found.moving)}, and a copy could lack their keys; "
+                f"[BACKUP_SLOTS_MIGRATING] slots are on their way at {', '.join(found.moving)}, "
+                "and a copy could lack their keys; "
                 "playbooks/redis.yml finishes what was interrupted"
             )
         time.sleep(5)
@@ -95,9 +97,15 @@ def copied_at_rest(job, client, copy):
         if not after.moving and after.shards == before.shards:
             slots = observe_shard(client).slots
             if not slots:
-                raise BackupFailed(f"{job.host} has given all of its slots away, and others copy their keys")
+                raise BackupFailed(
+                    f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} has given all of its slots away, "
+                    "and others copy their keys"
+                )
             return found, {sets.SLOTS: sets.tag(slots), "cluster": after.text.splitlines()}
-    raise BackupFailed(f"slots went from one shard to another during each of {TRIES} copies; the next run tries again")
+    raise BackupFailed(
+        f"[BACKUP_SLOTS_MOVED] slots went from one shard to another during each of {TRIES} copies; "
+        "the next run tries again"
+    )
 
 
 def primaries(job):
@@ -106,5 +114,7 @@ def primaries(job):
     serving = {each["endpoint"] for each in knows.values() if each["slots"]}
     found = [node for node in job.nodes if endpoint_key(node["address"], node["port"]) in serving]
     if len(found) < len(serving):
-        raise BackupFailed("a server that the deployment does not name serves slots; run playbooks/doctor.yml")
+        raise BackupFailed(
+            "[BACKUP_UNKNOWN_NODE] a server that the deployment does not name serves slots; run playbooks/doctor.yml"
+        )
     return found

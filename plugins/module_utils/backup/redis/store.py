@@ -17,7 +17,7 @@ def main(job):
     with job.locked():
         path = job.path("copy", take.DUMP)
         if not os.path.exists(path):
-            raise BackupFailed(f"there is no {path}")
+            raise BackupFailed(f"[BACKUP_DUMP_MISSING] there is no {path}")
         try:
             of_database = take.connect(job)
             client = of_database(0)
@@ -31,4 +31,7 @@ def main(job):
         finally:
             take.forget_copy(job)
         metrics.report(job)
-    return {"text": f"the present {manifest['keys']} keys are saved as {snapshot[:8]}", "id": snapshot[:8]}
+    return {
+        "text": f"[RESTORE_SAVE_CURRENT_DATA] the present {manifest['keys']} keys are saved as {snapshot[:8]}",
+        "id": snapshot[:8],
+    }

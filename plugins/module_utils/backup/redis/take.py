@@ -6,6 +6,7 @@ import shutil
 import time
 
 from ...host import atomic
+from ...host.codes import text_of
 from ...redis import local_client as connection
 from ...redis.cluster import slots as redis_slots
 from ...redis.election import answers, elect
@@ -35,7 +36,11 @@ def main(job):
             of_set = {"set": _moment(job)} if job.has_slots else {}
             whose = _whose(job)
             job.clean()
-            text, latency = _take(job, begun, of_set) if whose.mine else (f"nothing to do here: {whose.why}", {})
+            text, latency = (
+                _take(job, begun, of_set)
+                if whose.mine
+                else (f"[BACKUP_SKIPPED] nothing to do here: {text_of(whose.why)}", {})
+            )
         except (BackupFailed, OSError, redis.RedisError) as error:
             metrics.report(job, run={"ok": False, "at": begun, "reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
@@ -63,7 +68,10 @@ def _whose(job):
         whose = elect(replication, job.host, there) if len(there) > 1 else whose
     if whose.mine and whose.role == "primary" and job.sentinels:
         # it would tell the Sentinels of one more replica, which they never forget
-        raise BackupFailed(f"{whose.why}; a primary under Sentinel is not copied, wait until a replica is in line")
+        raise BackupFailed(
+            f"[BACKUP_NO_REPLICA_AVAILABLE] {text_of(whose.why)}; a primary under Sentinel is not copied, "
+            "wait until a replica is in line"
+        )
     return whose
 
 
@@ -82,10 +90,10 @@ def connect(job):
 
 def _take(job, begun, of_set):
     if connect(job)(0).info("persistence").get("loading"):
-        raise BackupFailed("the server still loads its data")
+        raise BackupFailed("[BACKUP_SERVER_LOADING] the server still loads its data")
     manifest, snapshot = copied(job, MANUAL if job.verb == "now" else SCHEDULED, **of_set)
     text = (
-        f"{manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} bytes, "
+        f"[BACKUP_CREATE] {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} bytes, "
         f"in {time.time() - begun:.1f} s as {snapshot[:8]}"
     )
     if not job.has_slots:
@@ -185,7 +193,10 @@ def _forget_sets(job, moment):
         if not lacks:
             break
         if time.monotonic() > until:
-            return f"; nobody has copied {redis_slots.shown(lacks)}, so that no older backup is forgotten"
+            return (
+                f"; [BACKUP_INCOMPLETE] nobody has copied {redis_slots.shown(lacks)}, "
+                "so that no older backup is forgotten"
+            )
         time.sleep(5)
     # one that lacks a shard would be taken for that of its hour
     _forget_parts(job, moment)

@@ -5,6 +5,7 @@ import os
 import shutil
 import time
 
+from ...host.codes import text_of, with_context
 from ...redis.election import elect
 from ...redis.local_client import redis
 from ..errors import BackupFailed, Damaged, NotReachable
@@ -28,7 +29,7 @@ def main(job):
                 whose, look = shards.elected(job, take.connect(job)(0)), _verify_shard
             else:
                 whose, look = elect(take.connect(job)(0).info("replication"), job.host, job.nodes), _verify
-            text = look(job) if whose.mine else f"nothing to do here: {whose.why}"
+            text = look(job) if whose.mine else f"[BACKUP_SKIPPED] nothing to do here: {text_of(whose.why)}"
         except (BackupFailed, OSError, redis.RedisError) as error:
             # what could not be looked at may be whole; that nothing is verified for long is reported by its age
             found = {"ok": False, "at": begun, "why": str(error)} if isinstance(error, Damaged) else None
@@ -47,7 +48,10 @@ def _verify(job):
     manifest = _proven(job, newest)
     _check(job)
     _mark(job, found, newest["id"])
-    return f"backup {newest['id']} is whole: {manifest['keys']} keys, {len(manifest['sample'])} values compared"
+    return (
+        f"[BACKUP_VERIFY] backup {newest['id']} is whole: {manifest['keys']} keys, "
+        f"{len(manifest['sample'])} values compared"
+    )
 
 
 def _verify_shard(job):
@@ -61,7 +65,7 @@ def _verify_shard(job):
     _mark_parts(job, newest["id"], own)
     keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
     which = "a shard is" if len(own) == 1 else f"{len(own)} shards are"
-    return f"of backup {newest['id']} {which} whole: {keys} keys, {values} values compared"
+    return f"[BACKUP_VERIFY_SHARD] of backup {newest['id']} {which} whole: {keys} keys, {values} values compared"
 
 
 def _proven(job, snapshot):
@@ -71,7 +75,7 @@ def _proven(job, snapshot):
     with Shadow(job.path("verify"), manifest["memory"]) as shadow:
         problems = list(differences(shadow, manifest))
     if problems:
-        raise Damaged(f"backup {snapshot['id']}: " + "; ".join(problems))
+        raise Damaged(with_context(f"backup {snapshot['id']}", "; ".join(problems)))
     return manifest
 
 
@@ -93,7 +97,8 @@ def restored(restic, snapshot, folder):
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"backup {snapshot['id']} has {found[name]} {name}, and had {manifest[name]} when it was taken"
+                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} has {found[name]} {name}, "
+                f"and had {manifest[name]} when it was taken"
             )
     return manifest
 
@@ -102,7 +107,7 @@ def differences(shadow, manifest):
     """Yield what a server that has loaded a backup has otherwise than its manifest says."""
     loaded, expired = shadow.loaded()
     if loaded is not None and loaded + expired != manifest["keys"]:
-        yield f"{loaded} keys are loaded and {expired} had expired, of {manifest['keys']}"
+        yield f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys are loaded and {expired} had expired, of {manifest['keys']}"
     has = keyspace(shadow.client(0))
     before, after = manifest["keyspace"]["before"], manifest["keyspace"]["after"]
     for number in sorted({*map(int, before), *map(int, after), *has}):
@@ -110,7 +115,10 @@ def differences(shadow, manifest):
         # keys come and go while a copy is made, and expire before it is loaded
         slack = max(counts) // 20 + 100
         if not min(counts) - slack - manifest["expires"] <= has.get(number, 0) <= max(counts) + slack:
-            yield f"database {number} has {has.get(number, 0)} keys, and had {' to '.join(map(str, sorted(counts)))}"
+            yield (
+                f"[BACKUP_DATABASE_SIZE_MISMATCH] database {number} has {has.get(number, 0)} keys, "
+                f"and had {' to '.join(map(str, sorted(counts)))}"
+            )
     noted = samples.from_json(manifest["sample"])
     now = time.time()
     wrong = {
@@ -119,7 +127,10 @@ def differences(shadow, manifest):
         if not (was[1] and was[1] < now + 2) and not samples.same(samples.digest(shadow.client(number), key), was)
     }
     if wrong and shadow.version == manifest["redis"]:
-        yield f"{len(wrong)} of {len(noted)} values are others than they were: {samples.some_of(wrong)}"
+        yield (
+            f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(noted)} values are others than they were: "
+            f"{samples.some_of(wrong)}"
+        )
 
 
 def _mark(job, snapshots, verified):
@@ -128,7 +139,9 @@ def _mark(job, snapshots, verified):
         _unmark(job, [each for each in snapshots if each["short_id"] != verified])
         _tag(job, verified)
     except BackupFailed as error:
-        print(f"{job.deployment}: that it is verified is told by this host alone: {error}", flush=True)
+        print(
+            f"[BACKUP_TAG_FAILED] {job.deployment}: that it is verified is told by this host alone: {error}", flush=True
+        )
 
 
 def _mark_parts(job, name, parts):
@@ -143,7 +156,7 @@ def _mark_parts(job, name, parts):
             own = [part["id"] for part in now["parts"]]
             _unmark(job, [each for each in found if each["short_id"] not in own])
     except BackupFailed as error:
-        print(f"{job.deployment}: nobody can be told that it is verified: {error}", flush=True)
+        print(f"[BACKUP_TAG_FAILED] {job.deployment}: nobody can be told that it is verified: {error}", flush=True)
 
 
 def _unmark(job, snapshots):

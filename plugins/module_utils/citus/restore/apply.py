@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import roles as
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Journal, Plan, is_open
 from ansible_collections.cistern.core.plugins.module_utils.host import files, folders, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
@@ -65,7 +66,10 @@ class Restore:
             return []
         data = self.node["data_dir"].rstrip("/")
         if os.path.ismount(data):
-            raise Refused(f"{data} is a mount itself, whose place no other folder can take: mount the folder above it")
+            raise Refused(
+                f"[RESTORE_DATA_DIR_IS_MOUNT] {data} is a mount itself, whose place no other folder can take: "
+                "mount the folder above it"
+            )
         if not self._begun():
             self._throw_away()
             self._room()
@@ -84,14 +88,16 @@ class Restore:
         with contextlib.suppress(OSError):  # there are none
             os.rmdir(tablespaces)
         self._note(state="fetched", tables=found["tables"])
-        return [f"{len(found['tables'])} tables with {sum(found['tables'].values())} rows are restored"]
+        return [
+            f"[RESTORE_ROW_COUNT] {len(found['tables'])} tables with {sum(found['tables'].values())} rows are restored"
+        ]
 
     def _former(self):
         """Return where the data of before the last restore lies; that of an older one is of another moment."""
         beside = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
         former = self.journal.get("former") or max(beside, default="")
         if not os.path.isdir(former):
-            raise Refused("there is no former data beside that of now")
+            raise Refused("[RESTORE_PREVIOUS_DATA_MISSING] there is no former data beside that of now")
         return former
 
     def _room(self):
@@ -99,7 +105,8 @@ class Restore:
         free = shutil.disk_usage(beside).free
         if free < self.plan["bytes"] + SPARE:
             raise Refused(
-                f"{beside} has {free >> 20} MiB free, and the restored data takes {self.plan['bytes'] >> 20} MiB"
+                f"[RESTORE_DISK_SPACE_LOW] {beside} has {free >> 20} MiB free, "
+                f"and the restored data takes {self.plan['bytes'] >> 20} MiB"
                 " beside that of now: make room first"
             )
 
@@ -141,7 +148,7 @@ class Restore:
                 with self._database() as connection:
                     problems = self._problems(connection)
             except citus_sql.Error as error:
-                problems = [citus_sql.sentence(error)]
+                problems = [with_default("[RESTORE_QUERY_FAILED]", citus_sql.sentence(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
@@ -149,7 +156,7 @@ class Restore:
     def _problems(self, connection):
         refused = citus_health.refused(connection, {})
         if refused:
-            return [f"nodes do not reach each other: {', '.join(refused)}"]
+            return [f"[RESTORE_NODES_DISCONNECTED] nodes do not reach each other: {', '.join(refused)}"]
         # those that were prepared at the restore point are settled by what the coordinator noted
         citus_sql.run(connection, "SELECT pg_catalog.recover_prepared_transactions()")
         open_ones = citus_sql.rows(
@@ -159,7 +166,10 @@ class Restore:
             " WHERE NOT success OR result <> '0'",
         )
         if open_ones:
-            return [f"{row['nodename']} has prepared transactions: {row['result']}" for row in open_ones]
+            return [
+                f"[RESTORE_PREPARED_TRANSACTIONS_REMAIN] {row['nodename']} has prepared transactions: {row['result']}"
+                for row in open_ones
+            ]
         for row in citus_sql.rows(
             connection, "SELECT logicalrelid::regclass::text AS name FROM pg_catalog.pg_dist_partition"
         ):
@@ -178,11 +188,15 @@ class Restore:
         self._reload()
         self._note(state="done", role="")
         former = self.journal.get("former")
-        notes = [f"the data of before is in {former}, until somebody removes it"] if former else []
+        notes = (
+            [f"[RESTORE_PREVIOUS_DATA_KEPT] the data of before is in {former}, until somebody removes it"]
+            if former
+            else []
+        )
         try:
             self.programs.run("stanza", {"upgrade": True})
         except Refused as error:
-            notes.append(f"clients are in, and no backups go on: {error}")
+            notes.append(f"[RESTORE_BACKUPS_NOT_RESUMED] clients are in, and no backups go on: {error}")
         return notes
 
     def take_back(self):
@@ -221,7 +235,7 @@ class Restore:
             except (citus_sql.Error, citus_sql.Absent) as error:
                 why = citus_sql.sentence(error)
             if time.monotonic() > until:
-                raise Failed(f"{self.unit} does not answer after {READY_SECONDS} s: {why}")
+                raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} does not answer after {READY_SECONDS} s: {why}")
             time.sleep(0.2)
 
     def _reload(self):

@@ -9,14 +9,15 @@ def describe(phase, node, plan: Plan) -> str:
     """Return what a phase does on a node, which is {version, cluster, data_dir, ...}."""
     name, is_former = f"{node['version']}/{node['cluster']}", plan["point"] == FORMER
     return {
-        "fetch": "take the former data"
+        "fetch": "[RESTORE_USE_PREVIOUS_DATA] take the former data"
         if is_former
-        else f"take what is restored to {plan['point']}"
+        else f"[RESTORE_USE_FETCHED_DATA] take what is restored to {plan['point']}"
         if "label" not in plan
-        else f"restore backup {plan['label']} to {plan['point']} beside the data, and count what is there",
-        "close": f"stop {name}, and keep clients out",
-        "replace": f"put {'the former' if is_former else 'the restored'} data in place of that of now, which stays, "
-        f"and start {name}",
-        "prove": "let the nodes find each other, settle prepared transactions, ask every table",
-        "finish": f"let clients in to {name}",
+        else f"[RESTORE_FETCH] restore backup {plan['label']} to {plan['point']} beside the data, "
+        "and count what is there",
+        "close": f"[RESTORE_BLOCK_CLIENTS] stop {name}, and keep clients out",
+        "replace": f"[RESTORE_REPLACE_DATA] put {'the former' if is_former else 'the restored'} data "
+        f"in place of that of now, which stays, and start {name}",
+        "prove": "[RESTORE_VERIFY] let the nodes find each other, settle prepared transactions, ask every table",
+        "finish": f"[RESTORE_ALLOW_CLIENTS] let clients in to {name}",
     }[phase]

@@ -8,6 +8,7 @@ import shutil
 import time
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -54,7 +55,7 @@ class Restore:
                 getattr(self, step["do"])(step)
                 self.report(describe(step, self.want, self.servers.hosts, self.servers.sentinels))
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
-            raise self._failed(error) from error
+            raise self._failed(with_default("[RESTORE_FAILED]", error)) from error
         finally:
             if self.source:
                 self.source.__exit__()
@@ -72,16 +73,20 @@ class Restore:
     def _failed(self, error):
         host = self.servers.hosts[self.me]
         if self.step["do"] in ("open", "release"):
-            return Failed(f"{error}. The backup is restored; run playbooks/redis.yml, which sets back what is left")
+            return Failed(
+                f"{error}. [RESTORE_CLEANUP_INCOMPLETE] The backup is restored; run playbooks/redis.yml, "
+                "which sets back what is left"
+            )
         if self._loaded:
             back = f" The data of before is backup {self.way_back}." if self.way_back else ""
             return Failed(
-                f"{error}. {host} takes no writes, and no Sentinel fails over: run this again, which goes on.{back}"
+                f"{error}. [RESTORE_INCOMPLETE] {host} takes no writes, and no Sentinel fails over: "
+                f"run this again, which goes on.{back}"
             )
         left = self._put_back()
-        return Failed(
-            f"{error}. Nothing was restored, {'and all is as it was' if not left else 'but: ' + '; '.join(left)}"
-        )
+        if left:
+            return Failed(f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but: {'; '.join(left)}")
+        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all is as it was")
 
     def _put_back(self):
         left = []
@@ -144,7 +149,9 @@ class Restore:
         was = self.have["settings"][REPLICAS]
         self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, was))
         if int(self.have["settings"][LAG]) == 0:  # which would switch the rule off
-            raise Refused(f"{LAG} is 0, and writes could not be refused; write another one")
+            raise Refused(
+                f"[RESTORE_CANNOT_BLOCK_WRITES] {LAG} is 0, and writes could not be refused; write another one"
+            )
         self.servers.command(self.me, "CONFIG", "SET", REPLICAS, step["to"])
 
     def open(self, step):
@@ -159,7 +166,7 @@ class Restore:
         client = self._client(self.me)
         if keyspace(client):
             self.way_back = self._saved(client)
-            self.report(f"the way back: -e redis_restore_from={self.way_back}")
+            self.report(f"[RESTORE_ROLLBACK_POINT] the way back: -e redis_restore_from={self.way_back}")
         restore_observe.write(self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back})
 
     def _saved(self, client):
@@ -183,7 +190,10 @@ class Restore:
         while True:
             state = client.info()
             if state["role"] != "slave" or state.get("master_port") != self.source.link:
-                raise Failed(f"{self.servers.hosts[self.me]} was restarted, or somebody else changed its part")
+                raise Failed(
+                    f"[RESTORE_ROLE_CHANGED] {self.servers.hosts[self.me]} was restarted, "
+                    "or somebody else changed its part"
+                )
             # until the server drops what it had, it can go back to it
             self._loaded = self._loaded or bool(int(state.get("loading", 0))) or state["master_replid"] != before
             # a server whose backup is that of one without replicas gets another identity from its first one
@@ -192,7 +202,10 @@ class Restore:
             now = (state.get("master_sync_read_bytes"), state.get("loading_loaded_bytes"), state["master_link_status"])
             moved, last = (time.monotonic(), now) if now != last else (moved, last)
             if time.monotonic() - moved > STALLED or time.monotonic() > until:
-                raise Failed(f"{self.servers.hosts[self.me]} does not get on with loading the backup; see its log")
+                raise Failed(
+                    f"[RESTORE_LOAD_STALLED] {self.servers.hosts[self.me]} does not get on with loading the "
+                    "backup; see its log"
+                )
             time.sleep(0.05)
         self._loaded = True
         client.execute_command("REPLICAOF", "NO", "ONE")
@@ -207,7 +220,9 @@ class Restore:
             if not busy and state.get("aof_last_bgrewrite_status", "ok") == "ok":
                 break
             if time.monotonic() > until or (not busy and state["aof_last_bgrewrite_status"] != "ok"):
-                raise Failed("the server cannot write its append-only file anew; see its log")
+                raise Failed(
+                    "[RESTORE_AOF_REWRITE_FAILED] the server cannot write its append-only file anew; see its log"
+                )
             time.sleep(0.1)
         if self.have["settings"].get("save"):
             redis_server.save(client)
@@ -221,7 +236,7 @@ class Restore:
                 lacks = of_backup["keys"] - has.get(number, 0)
                 if not 0 <= lacks <= of_backup["expires"]:
                     counts = f"{has.get(number, 0)} keys in database {number}, and the backup has {of_backup['keys']}"
-                    raise Failed(f"{host} has {counts}")
+                    raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] {host} has {counts}")
         self._compare_values()
 
     def _compare_values(self):
@@ -237,7 +252,9 @@ class Restore:
                     continue
                 one, other = (value.digest(each.execute_command, key) for each in (source, client))
                 if one != other and one and value.digest(source.execute_command, key) == one:
-                    raise Failed(f"{key} in database {number} is another value than that of the backup")
+                    raise Failed(
+                        f"[RESTORE_VALUE_MISMATCH] {key} in database {number} is another value than that of the backup"
+                    )
             for each in (client, source):
                 each.execute_command("SELECT", 0)
 

@@ -34,7 +34,8 @@ def plan(want: Want, have: Have) -> list[Step]:
         return []
     if not have["settings"]:
         raise Refused(
-            f"the instance on this machine does not answer ({have['nodes'][me].get('why', '')}); start it first"
+            "[RESTORE_INSTANCE_UNREACHABLE] the instance on this machine does not answer "
+            f"({have['nodes'][me].get('why', '')}); start it first"
         )
     if have["journal"] is None:
         _ready(want, have, me)
@@ -69,9 +70,14 @@ def _ready(want: Want, have: Have, me):
     for endpoint, state in have["sentinels"].items():
         host = next(each["host"] for each in deployment["sentinels"] if redis_topology.endpoint_of(each) == endpoint)
         if not state["answers"]:
-            raise Refused(f"the Sentinel of {host} does not answer ({state['why']}): it could fail over meanwhile")
+            raise Refused(
+                f"[RESTORE_SENTINEL_UNREACHABLE] the Sentinel of {host} does not answer ({state['why']}): "
+                "it could fail over meanwhile"
+            )
         if have["patience"].get(endpoint) is None:
-            raise Refused(f"the Sentinel of {host} does not watch {deployment['name']}")
+            raise Refused(
+                f"[RESTORE_SENTINEL_NOT_MONITORING] the Sentinel of {host} does not watch {deployment['name']}"
+            )
 
 
 def fits(have: Have, found) -> None:
@@ -79,13 +85,15 @@ def fits(have: Have, found) -> None:
     limit = int(have["settings"].get("maxmemory", 0))
     if limit and found["memory"] > limit:
         raise Refused(
-            f"the backup takes {found['memory'] >> 20} MiB in memory, and maxmemory is {limit >> 20} MiB: keys would "
+            f"[RESTORE_EXCEEDS_MAXMEMORY] the backup takes {found['memory'] >> 20} MiB in memory, "
+            f"and maxmemory is {limit >> 20} MiB: keys would "
             "be evicted or refused; raise maxmemory first, or restore less"
         )
     databases = int(have["settings"].get("databases", 16))
     if found["databases"] > databases:
         raise Refused(
-            f"the backup has keys in database {found['databases'] - 1}, and the server has {databases} databases: it "
+            f"[RESTORE_TOO_FEW_DATABASES] the backup has keys in database {found['databases'] - 1}, "
+            f"and the server has {databases} databases: it "
             "would end when it reads them; raise databases first"
         )
 
@@ -101,15 +109,20 @@ def describe(step: Step, want: Want, hosts, sentinels) -> str:
     less = " without what is left out" if want["only"] or want["without"] else ""
     sentinel = sentinels.get(step.get("endpoint"), "")
     return {
-        "fetch": f"fetch {what} to {host}, load it into a server of its own and compare it with what was noted",
-        "hold": f"keep the Sentinel of {sentinel} from failing over",
-        "close": f"refuse writes at {host}",
-        "save": f"save what {host} has now into the repository, as the way back",
-        "load": f"load {what}{less} into {host}",
-        "follow": f"wait until {', '.join(replicas)} {'have' if len(replicas) > 1 else 'has'} it"
+        "fetch": (
+            f"[RESTORE_FETCH] fetch {what} to {host}, load it into a server of its own and compare it with what "
+            "was noted"
+        ),
+        "hold": f"[RESTORE_SUSPEND_FAILOVER] keep the Sentinel of {sentinel} from failing over",
+        "close": f"[RESTORE_BLOCK_WRITES] refuse writes at {host}",
+        "save": f"[RESTORE_SAVE_CURRENT_DATA] save what {host} has now into the repository, as the way back",
+        "load": f"[RESTORE_LOAD] load {what}{less} into {host}",
+        "follow": (
+            f"[RESTORE_WAIT_FOR_REPLICAS] wait until {', '.join(replicas)} {'have' if len(replicas) > 1 else 'has'} it"
+        )
         if replicas
-        else f"wait until {host} has it on disk",
-        "compare": f"compare the keys of {', '.join([host, *replicas])} with those of the backup",
-        "open": f"take writes at {host} again",
-        "release": f"let the Sentinel of {sentinel} fail over again",
+        else f"[RESTORE_WAIT_FOR_DISK] wait until {host} has it on disk",
+        "compare": f"[RESTORE_VERIFY] compare the keys of {', '.join([host, *replicas])} with those of the backup",
+        "open": f"[RESTORE_ALLOW_WRITES] take writes at {host} again",
+        "release": f"[RESTORE_RESUME_FAILOVER] let the Sentinel of {sentinel} fail over again",
     }[step["do"]]

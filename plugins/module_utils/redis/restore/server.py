@@ -93,14 +93,16 @@ class Source:
             if self._server.poll() is not None:
                 # it repeats the line of its settings that it does not take
                 output = " ".join(map(secrets.masked, self._server.stdout.read().splitlines()[-3:]))
-                raise Failed(f"the server for the backup ended: {output[:300]}")
+                raise Failed(f"[RESTORE_TEMPORARY_SERVER_FAILED] the server for the backup ended: {output[:300]}")
             try:
                 if not int(self.client.info("persistence")["loading"]):
                     return
             except (OSError, redis_server.RedisError):
                 pass
             time.sleep(0.05)
-        raise Failed(f"the server for the backup does not answer within {LOAD_SECONDS} s")
+        raise Failed(
+            f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the server for the backup does not answer within {LOAD_SECONDS} s"
+        )
 
     def leave_out(self, only, without):
         """Take away the keys that are not to be restored: those that none of `only` matches, if any, or one of

@@ -152,8 +152,8 @@ __citus_backup_is_needed: >-
 
 # -- one at once
 __citus_backup_now_error: >-
-  {{ 'citus_backup: no backup is declared; write it into group_vars/citus' if citus_backup | default({}, true) == {}
-     else 'citus_backup_point: write up to 63 letters, digits, dots, hyphens and underscores'
+  {{ '[BACKUP_NOT_CONFIGURED] citus_backup: no backup is declared; write it into group_vars/citus' if citus_backup | default({}, true) == {}
+     else '[BACKUP_POINT_NAME_INVALID] citus_backup_point: write up to 63 letters, digits, dots, hyphens and underscores'
      if citus_backup_point | default('', true) is not match('[A-Za-z0-9._-]{0,63}$')
      else '' if citus_backup_now | default('') == citus_database
-     else 'citus_backup_now: write the database of the cluster, ' ~ citus_database }}
+     else '[BACKUP_TARGET_INVALID] citus_backup_now: write the database of the cluster, ' ~ citus_database }}

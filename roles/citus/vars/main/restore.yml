@@ -2,11 +2,11 @@
 # A restore: what the module citus_restore is told in each phase, and what came of it on all nodes.
 
 __citus_restore_errors: >-
-  {{ ([] if citus_restore | default('') == citus_database else ['citus_restore: write the database of the cluster, ' ~ citus_database])
-     + ([] if citus_backup | default({}, true) != {} else ['citus_backup: is not declared, and a restore needs its programs'])
-     + (['--limit: a cluster is restored as a whole; leave it out']
+  {{ ([] if citus_restore | default('') == citus_database else ['[RESTORE_TARGET_INVALID] citus_restore: write the database of the cluster, ' ~ citus_database])
+     + ([] if citus_backup | default({}, true) != {} else ['[BACKUP_NOT_CONFIGURED] citus_backup: is not declared, and a restore needs its programs'])
+     + (['[RESTORE_LIMIT_NOT_ALLOWED] --limit: a cluster is restored as a whole; leave it out']
         if __citus_present | map(attribute='host') | difference(ansible_play_hosts_all) != [] else [])
-     + (['citus_restore_backup: has no ' ~ __citus_restore_lacks | join(' and no ')] if __citus_restore_lacks != [] else []) }}
+     + (['[VAR_MISSING] citus_restore_backup: has no ' ~ __citus_restore_lacks | join(' and no ')] if __citus_restore_lacks != [] else []) }}
 __citus_restore_lacks: >-
   {{ ['repository', 'password'] | difference(citus_restore_backup) if citus_restore_backup | default({}, true) != {} else [] }}
 __citus_restore_args:

@@ -183,8 +183,8 @@ __redis_backed_up_deployments: >-
      | map(attribute='redis_deployment') | unique | list }}
 __redis_backup_now_error: >-
   {{ '' if redis_backup_now | default('') in __redis_backed_up_deployments
-     else 'No deployment has redis_backup; write it into its group_vars' if __redis_backed_up_deployments == []
-     else 'redis_backup_now: ' ~ (redis_backup_now | default('', true) or 'it') ~ ' is no deployment with redis_backup; write '
+     else '[BACKUP_NOT_CONFIGURED] No deployment has redis_backup; write it into its group_vars' if __redis_backed_up_deployments == []
+     else '[BACKUP_TARGET_INVALID] redis_backup_now: ' ~ (redis_backup_now | default('', true) or 'it') ~ ' is no deployment with redis_backup; write '
           ~ __redis_backed_up_deployments | join(' or ') }}
 
 # -- a restore
@@ -212,21 +212,21 @@ __redis_restore_source: >-
 __redis_restore_errors: >-
   {{ __redis_restore_chosen.errors
      + ([] if redis_restore in __redis_backed_up_deployments
-        else ['redis_restore: ' ~ redis_restore ~ ' has no redis_backup, whose programs a restore needs'])
-     + (['redis_restore_backup: has no ' ~ ['repository', 'password'] | difference(redis_restore_backup) | join(' and no ')]
+        else ['[BACKUP_NOT_CONFIGURED] redis_restore: ' ~ redis_restore ~ ' has no redis_backup, whose programs a restore needs'])
+     + (['[VAR_MISSING] redis_restore_backup: has no ' ~ ['repository', 'password'] | difference(redis_restore_backup) | join(' and no ')]
         if redis_restore_backup | default({}, true) != {} and ['repository', 'password'] | difference(redis_restore_backup) != [] else [])
      + ([] if redis_restore_source | default('', true) in [''] + __redis_backed_up_deployments
         or redis_restore_backup | default({}, true) != {}
-        else ['redis_restore_source: ' ~ redis_restore_source ~ ' is no deployment with redis_backup; write '
+        else ['[RESTORE_SOURCE_INVALID] redis_restore_source: ' ~ redis_restore_source ~ ' is no deployment with redis_backup; write '
               ~ __redis_backed_up_deployments | join(' or ')]) }}
 
 # why no host has restored anything: `why` is told by those that left it to another one
 __redis_restore_nobody: >-
-  {{ ('No host has restored the backup into ' ~ redis_restore ~ ': ' ~ ansible_play_hosts_all | map('extract', hostvars)
+  {{ ('[RESTORE_NOT_PERFORMED] No host has restored the backup into ' ~ redis_restore ~ ': ' ~ ansible_play_hosts_all | map('extract', hostvars)
       | selectattr('__redis_restored.why', 'defined') | map(attribute='__redis_restored.why') | reject('search', ' does it$') | unique
       | join('; ') | default('it failed, as stands above', true) ~ '. Run this again then.')
      if __redis_mode.has_slots
-     else 'No instance of ' ~ redis_restore ~ ' that answers is primary, so nothing was restored. Who is primary says '
+     else '[RESTORE_NO_PRIMARY] No instance of ' ~ redis_restore ~ ' that answers is primary, so nothing was restored. Who is primary says '
           ~ 'playbooks/doctor.yml; run this again then.' }}
 
 # -- a drill
@@ -234,9 +234,9 @@ __redis_drill_hosts: >-
   {{ groups.redis | map('extract', hostvars) | selectattr('redis_deployment', 'equalto', redis_drill | default(''))
      | map(attribute='inventory_hostname') | list }}
 __redis_drill_error: >-
-  {{ 'redis_drill: is missing or no deployment; write the one that is there for drills' if __redis_drill_hosts == []
-     else 'redis_drill: ' ~ __redis_drill_hosts | difference(groups.redis_drill | default([])) | join(', ')
+  {{ '[RESTORE_TARGET_INVALID] redis_drill: is missing or no deployment; write the one that is there for drills' if __redis_drill_hosts == []
+     else '[RESTORE_TARGET_NOT_DISPOSABLE] redis_drill: ' ~ __redis_drill_hosts | difference(groups.redis_drill | default([])) | join(', ')
           ~ ' is not of the group redis_drill; what its instances have would be replaced'
      if __redis_drill_hosts | difference(groups.redis_drill | default([])) != []
-     else 'redis_drill_source: is missing or the same; write the deployment whose backup is tried'
+     else '[RESTORE_SOURCE_INVALID] redis_drill_source: is missing or the same; write the deployment whose backup is tried'
      if redis_drill_source | default('') in ['', redis_drill] else '' }}
