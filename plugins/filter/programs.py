@@ -16,7 +16,7 @@ ELECTION = (
 BESIDE = {
     "cache": (*("host/__init__.py", "host/atomic.py", "host/endpoint.py"), *ELECTION, "redis/resp.py"),
     "backup": (
-        *("host/__init__.py", "host/atomic.py", "host/endpoint.py"),
+        *("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py"),
         *(*ELECTION, "redis/value.py"),
         *("citus/__init__.py", "citus/client.py"),
     ),

@@ -15,7 +15,7 @@
 - name: Backup | Report what a check run cannot know
   ansible.builtin.debug:
     msg: >-
-      {{ inventory_hostname }}: which versions of {{ __redis_backup_installed.missing | join(', ') }} come is not known yet:
+      [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: which versions of {{ __redis_backup_installed.missing | join(', ') }} come is not known yet:
       {{ __redis_backup_installed.unseen }}
   when: ansible_check_mode and __redis_backup_installed.unseen != ''
 

@@ -223,7 +223,7 @@ __redis_restore_errors: >-
 # why no host has restored anything: `why` is told by those that left it to another one
 __redis_restore_nobody: >-
   {{ ('[RESTORE_NOT_PERFORMED] No host has restored the backup into ' ~ redis_restore ~ ': ' ~ ansible_play_hosts_all | map('extract', hostvars)
-      | selectattr('__redis_restored.why', 'defined') | map(attribute='__redis_restored.why') | reject('search', ' does it$') | unique
+      | selectattr('__redis_restored.why', 'defined') | map(attribute='__redis_restored.why') | reject('search', 'RESTORE_ON_OTHER_HOST') | unique
       | join('; ') | default('it failed, as stands above', true) ~ '. Run this again then.')
      if __redis_mode.has_slots
      else '[RESTORE_NO_PRIMARY] No instance of ' ~ redis_restore ~ ' that answers is primary, so nothing was restored. Who is primary says '
