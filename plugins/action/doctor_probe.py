@@ -17,7 +17,8 @@ class ActionModule(ActionBase):
         try:
             want = doctor_want.of_host(self, task_vars, host, args)
         except AnsibleError as error:
-            return {"failed": True, "msg": f"a variable of {host} cannot be evaluated: {str(error).splitlines()[0]}"}
+            reason = str(error).splitlines()[0]
+            return {"failed": True, "msg": f"[VAR_TEMPLATE_ERROR] a variable of {host} cannot be evaluated: {reason}"}
         sent = time.time()
         result = self._execute_module(module_args=want, task_vars=task_vars)
         if result.get("failed"):

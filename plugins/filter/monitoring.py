@@ -29,7 +29,10 @@ def monitoring_own_files(pattern, folder):
 def monitoring_refused(sentences):
     """Return what is in the way on the machines, as one message."""
     count = f"{len(sentences)} error{'s' if len(sentences) > 1 else ''}"
-    summary = f"The inventory has {count}. Where it has one nothing was touched, and packages were installed nowhere."
+    summary = (
+        f"[INVENTORY_INVALID] The inventory has {count}. "
+        "Where it has one nothing was touched, and packages were installed nowhere."
+    )
     return "\n".join([summary, *[f"- {each}" for each in sentences]])
 
 

@@ -21,5 +21,5 @@ RETURN:
     description: The message.
     type: str
     sample: |-
-      The inventory has 1 error. Where it has one nothing was touched, and packages were installed nowhere.
+      [INVENTORY_INVALID] The inventory has 1 error. Where it has one nothing was touched, and packages were installed nowhere.
       - port 9090: nginx.service listens there [mon1]

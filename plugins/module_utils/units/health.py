@@ -10,7 +10,7 @@ def sentences(want: Want) -> list[str]:
     """Return a sentence for each unit that has failed, with its last words; `want` is that of systemd_units."""
     names = [name for unit in want["units"] if not unit["absent"] for name in _services(unit["name"])]
     return [
-        f"{name} has failed; its last words: {' | '.join(systemd.last_words(name).splitlines()[-LINES:])}"
+        f"[UNIT_FAILED] {name} has failed; its last words: {' | '.join(systemd.last_words(name).splitlines()[-LINES:])}"
         for name, state in systemd.observe_all(names).items()
         if state["active"] == "failed"
     ]

@@ -91,25 +91,25 @@ def reported(steps: list[Step]) -> list[str]:
         if len(same) <= SHOWN or step not in same:
             lines.append(describe(step))
         elif step is same[0]:
-            lines.append(f"write {len(same)} files of {os.path.dirname(step['path'])}")
+            lines.append(f"[FILE_WRITE] write {len(same)} files of {os.path.dirname(step['path'])}")
     return lines
 
 
 def describe(step: Step) -> str:
     """Return a step as an operator reads it."""
     words = {
-        "stop": "stop {unit} and keep it from starting",
-        "keep": "set {path} aside as {to}",
-        "write": "write {path}",
-        "remove": "remove {path}",
-        "users": "make the users of the units",
-        "reload": "let systemd read its units again",
-        "enable": "let {unit} start at boot",
-        "start": "start {unit}",
-        "restart": "restart {unit}",
-        "reload unit": "let {unit} read its files again",
-        "wait": "wait until {unit} answers",
+        "stop": "[UNIT_STOP] stop {unit} and keep it from starting",
+        "keep": "[FILE_RENAME] set {path} aside as {to}",
+        "write": "[FILE_WRITE] write {path}",
+        "remove": "[FILE_REMOVE] remove {path}",
+        "users": "[UNIT_CREATE_USERS] make the users of the units",
+        "reload": "[UNIT_DAEMON_RELOAD] let systemd read its units again",
+        "enable": "[UNIT_ENABLE] let {unit} start at boot",
+        "start": "[UNIT_START] start {unit}",
+        "restart": "[UNIT_RESTART] restart {unit}",
+        "reload unit": "[UNIT_RELOAD] let {unit} read its files again",
+        "wait": "[UNIT_WAIT_READY] wait until {unit} answers",
     }
     if step["do"] == "write" and step["file"].get("absent"):
-        return f"remove {step['path']}"
+        return f"[FILE_REMOVE] remove {step['path']}"
     return words[step["do"]].format(**step)

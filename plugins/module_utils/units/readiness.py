@@ -35,9 +35,9 @@ def wait(unit, address):
             _read(address)
             if _stays(unit):
                 return
-            message = f"another program answers at {address}"
+            message = f"[UNIT_PORT_CONFLICT] another program answers at {address}"
         except (OSError, http.client.HTTPException) as error:
-            message = f"{address} says: {error}"
+            message = f"[UNIT_NOT_READY] {address} says: {error}"
         if systemd.observe(unit)["active"] == "failed" or time.monotonic() > until:
             raise RuntimeError(f"{message}\n{systemd.last_words(unit)}")
         time.sleep(0.1)

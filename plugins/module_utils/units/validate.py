@@ -49,9 +49,9 @@ def _run(command, root):
     try:
         done = subprocess.run(command, capture_output=True, text=True, check=False)
     except FileNotFoundError as error:
-        raise Refused(f"{command[0]} is not installed") from error
+        raise Refused(f"[FILE_VALIDATOR_MISSING] {command[0]} is not installed") from error
     if done.returncode:
         lines = [line.strip() for line in (done.stdout + done.stderr).splitlines() if "SUCCESS" not in line]
         # what a parser quotes may be a secret
         message = re.sub(r"`[^`]*`|\"[^\"]*\"", "(hidden)", " ".join(filter(None, lines)).replace(root, ""))
-        raise Refused(f"{' '.join(command[:-1]).replace(root, '')} says: {message}")
+        raise Refused(f"[FILE_VALIDATION_FAILED] {' '.join(command[:-1]).replace(root, '')} says: {message}")

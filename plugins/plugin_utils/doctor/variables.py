@@ -27,12 +27,15 @@ def _problems(host, options, thresholds):
     yield from variables.thresholds(host, "doctor_thresholds", thresholds)
     seconds = host.values.get("doctor_seconds", 1)
     if integer(seconds, 1) < 1:
-        yield f"{label_of(host, 'doctor_seconds')}: is {seconds}; write seconds, at least 1"
+        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'doctor_seconds')}: is {seconds}; write seconds, at least 1"
     path = host.values.get("doctor_json")
     if not isinstance(path, str) or not path:
         return
     label, folder = label_of(host, "doctor_json"), os.path.dirname(os.path.abspath(os.path.expanduser(path)))
     if not os.path.isdir(folder):
-        yield f"{label}: there is no folder {folder} on this machine; make it, or write another path"
+        yield (
+            f"[DOCTOR_OUTPUT_DIR_MISSING] {label}: there is no folder {folder} on this machine; "
+            "make it, or write another path"
+        )
     elif not os.access(folder, os.W_OK):
-        yield f"{label}: nothing can be written into {folder}; write another path"
+        yield f"[DOCTOR_OUTPUT_DIR_NOT_WRITABLE] {label}: nothing can be written into {folder}; write another path"

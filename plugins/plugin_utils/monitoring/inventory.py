@@ -30,12 +30,16 @@ def check(hosts, options, thresholds):
     for members in machines(hosts).values():
         for variable in OF_THE_MACHINE:
             if len({str(host.get(variable, options)) for host in members}) > 1:
-                text = f"{variable}: differs between inventory hosts of one machine; write it once for all of them"
+                text = (
+                    f"[MONITORING_PORT_MISMATCH] {variable}: differs between inventory hosts of one machine; "
+                    "write it once for all of them"
+                )
                 found.setdefault(text, []).extend(host.name for host in members)
         addresses = dict.fromkeys(host.address() for host in members)
         if len(addresses) > 1:
             text = (
-                f"monitoring_address: the inventory hosts of one machine have the addresses {' and '.join(addresses)}; "
+                f"[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts of one machine "
+                f"have the addresses {' and '.join(addresses)}; "
                 "write for all of them the one at which Prometheus reaches it"
             )
             found.setdefault(text, []).extend(host.name for host in members)
@@ -68,23 +72,29 @@ def _taken_twice(members, options):
         host = next((each for each in members if variable in each.values), members[0])
         port = integer(host.get(variable, options), 0)
         if port in used:
-            yield f"{label_of(host, variable)}: port {port} is taken by {used[port]} on its machine; write another"
+            yield (
+                f"[MONITORING_PORT_CONFLICT] {label_of(host, variable)}: "
+                f"port {port} is taken by {used[port]} on its machine; write another"
+            )
         used.setdefault(port, variable)
 
 
 def _problems(host, options, thresholds):
     if not _is_address(host.address()):
         yield (
-            f"{label_of(host, 'monitoring_address')}: {host.address()!r} is no address; write the one at which "
-            "Prometheus reaches this machine"
+            f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_address')}: {host.address()!r} is no address; "
+            "write the one at which Prometheus reaches this machine"
         )
     elif ipaddress.ip_address(host.address()).is_loopback:
         label = label_of(host, "monitoring_address")
-        yield f"{label}: {host.address()} is reached from its own machine alone; write another"
+        yield (
+            f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.address()} is reached from its own machine alone; "
+            "write another"
+        )
     for variable in PORTS:
         number = integer(host.get(variable, options), 1)
         if not 1 <= number <= 65535:
-            yield f"{label_of(host, variable)}: must be from 1 to 65535, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {label_of(host, variable)}: must be from 1 to 65535, not {number}"
     for variable, pattern, like in (
         ("monitoring_scrape_interval", TIME, "15s"),
         ("monitoring_retention", TIME, "30d"),
@@ -92,10 +102,10 @@ def _problems(host, options, thresholds):
     ):
         value = host.get(variable, options)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"{label_of(host, variable)}: must be as {like}, not {value!r}"
+            yield f"[VAR_INVALID_FORMAT] {label_of(host, variable)}: must be as {like}, not {value!r}"
     bind = host.get("monitoring_bind", options)
     if isinstance(bind, str) and not _is_address(bind):
-        yield f"{label_of(host, 'monitoring_bind')}: must be an address, not {bind!r}"
+        yield f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_bind')}: must be an address, not {bind!r}"
     yield from variables.thresholds(host, "monitoring_thresholds", thresholds)
     yield from _receivers(host, options)
 
@@ -115,13 +125,19 @@ def _receivers(host, options):
     names = [each.get("name") if isinstance(each, dict) else None for each in receivers]
     for number, name in enumerate(names, 1):
         if not isinstance(name, str) or not name:
-            yield f"{label_of(host, 'monitoring_receivers')}: entry {number} has no name; write it as in Alertmanager"
+            yield (
+                f"[MONITORING_RECEIVER_UNNAMED] {label_of(host, 'monitoring_receivers')}: "
+                f"entry {number} has no name; write it as in Alertmanager"
+            )
         elif names.index(name) < number - 1:
-            yield f"{label_of(host, 'monitoring_receivers')}: {name!r} is there twice"
+            yield f"[MONITORING_RECEIVER_DUPLICATE] {label_of(host, 'monitoring_receivers')}: {name!r} is there twice"
     route = host.get("monitoring_route", options)
     wanted = route.get("receiver") if isinstance(route, dict) else None
     if wanted is not None and wanted not in names:
-        yield f"{label_of(host, 'monitoring_route')}: receiver {wanted!r} is not among monitoring_receivers"
+        yield (
+            f"[MONITORING_RECEIVER_UNKNOWN] {label_of(host, 'monitoring_route')}: "
+            f"receiver {wanted!r} is not among monitoring_receivers"
+        )
 
 
 def notes(hosts, playing):
@@ -131,9 +147,15 @@ def notes(hosts, playing):
         prometheus_hosts = [host.name for host in members if host.watches]
         for host in members:
             if prometheus_hosts and host.name in playing and not set(prometheus_hosts) & set(playing):
-                found.append(f"{host.name}: its machine watches, and is set up in a run with {prometheus_hosts[0]}")
+                found.append(
+                    f"[MONITORING_HOST_SKIPPED] {host.name}: "
+                    f"its machine watches, and is set up in a run with {prometheus_hosts[0]}"
+                )
         for host in [host for host in members if host.node][1:]:
-            found.append(f"{host.name}: its PostgreSQL is not watched; the exporter of a machine asks one server")
+            found.append(
+                f"[MONITORING_POSTGRESQL_NOT_SCRAPED] {host.name}: its PostgreSQL is not watched; "
+                "the exporter of a machine asks one server"
+            )
     return found
 
 

@@ -13,6 +13,6 @@
 - name: Judge | Fail where something is critical
   ansible.builtin.assert:
     that: __doctor_judged.counts.critical == 0 and not (doctor_strict | bool and __doctor_judged.counts.warning > 0)
-    fail_msg: "{{ __doctor_judged.summary }}"
+    fail_msg: "[DOCTOR_CHECK_FAILED] {{ __doctor_judged.summary }}"
     quiet: true
   run_once: true

@@ -15,7 +15,9 @@
 
 - name: Install | Report what a check run cannot know
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }}: which versions of {{ __monitoring_packages | join(', ') }} come is not known yet: {{ __monitoring_configured.unseen }}"
+    msg: >-
+      [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: which versions of {{ __monitoring_packages | join(', ') }} come is not known yet:
+      {{ __monitoring_configured.unseen }}
   when: ansible_check_mode and __monitoring_configured.unseen != ''
 
 - name: Install | Apply files and units

@@ -9,8 +9,8 @@
   ansible.builtin.assert:
     that: monitoring_remove | default('') == 'all' or monitoring_remove | default('') in ansible_play_hosts_all
     fail_msg: >-
-      monitoring_remove is {{ monitoring_remove | default('not written') }}. Write -e monitoring_remove=<host of the inventory>, or
-      all for every one. No host was touched.
+      [MONITORING_REMOVE_TARGET_INVALID] monitoring_remove is {{ monitoring_remove | default('not written') }}.
+      Write -e monitoring_remove=<host of the inventory>, or all for every one. No host was touched.
     quiet: true
   run_once: true
   tags: [always]
