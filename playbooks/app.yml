@@ -16,7 +16,8 @@
       ansible.builtin.assert:
         that: groups.app | default([]) | map('extract', hostvars) | map(attribute='app_example', default=false) | map('bool') | select | list != []
         fail_msg: >-
-          No host of the inventory runs the example; put one into the group app, and write app_example: true for it. No host was touched.
+          [APP_EXAMPLE_NOT_ENABLED] No host of the inventory runs the example;
+          put one into the group app, and write app_example: true for it. No host was touched.
         quiet: true
       run_once: true
 

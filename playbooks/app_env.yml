@@ -15,7 +15,8 @@
     - name: Look for hosts of the application
       ansible.builtin.assert:
         that: groups.app | default([]) != []
-        fail_msg: The inventory has no host in the group app; put the hosts that get the .env into it. No host was touched.
+        fail_msg: >-
+          [APP_GROUP_EMPTY] The inventory has no host in the group app; put the hosts that get the .env into it. No host was touched.
         quiet: true
       run_once: true
 
@@ -23,7 +24,7 @@
       ansible.builtin.assert:
         that: groups.redis | default([]) != [] or groups.citus | default([]) != []
         fail_msg: >-
-          The inventory has no host in the groups redis and citus; the .env says where these are. No host was touched.
+          [APP_NO_DATA_SERVICES] The inventory has no host in the groups redis and citus; the .env says where these are. No host was touched.
         quiet: true
       run_once: true
 

@@ -20,9 +20,12 @@ try:
         # until this connection ends: another host may be at it
         connection.execute("SELECT pg_advisory_lock(hashtext('migrate'))")
         if closed := connection.execute(CLOSED, [tables]).fetchall():
-            sys.exit(f"Tables of another role are in its place: {'; '.join(row[0] for row in closed)}")
+            sys.exit(
+                "[APP_TABLES_WRONG_OWNER] Tables of another role are in its place: "
+                f"{'; '.join(row[0] for row in closed)}"
+            )
         if connection.execute(MISSING, [tables]).fetchone()[0]:
             connection.execute(text)
-            print("made the tables of the chat")
+            print("[APP_CREATE_TABLES] made the tables of the chat")
 except psycopg.Error as error:
-    sys.exit(f"The database says: {error}")
+    sys.exit(f"[APP_MIGRATION_FAILED] The database says: {error}")

@@ -92,4 +92,4 @@ def _absent(policy):
     for name, family in policy["families"].items():
         path = (family["warm"] or {}).get("file")
         if path and not os.path.isfile(path):
-            yield f"{name} in cache_families: warm file: there is no {path} on this machine"
+            yield f"[CACHE_WARM_FILE_MISSING] {name} in cache_families: warm file: there is no {path} on this machine"

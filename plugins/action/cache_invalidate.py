@@ -18,7 +18,10 @@ class ActionModule(ActionBase):
         variables = {name: self._variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
         request, errors = cache_events.request(variables, policies)
         if errors:
-            return {"failed": True, "msg": "\n".join(["Nothing was dropped.", *[f"- {text}" for text in errors]])}
+            return {
+                "failed": True,
+                "msg": "\n".join(["[CACHE_REQUEST_INVALID] Nothing was dropped.", *[f"- {text}" for text in errors]]),
+            }
         instance = instances.get(task_vars["inventory_hostname"], {})
         if instance.get("deployment") != request["deployment"]:
             return {"changed": False, "skipped": True, "role": "", "dropped": {}}

@@ -5,6 +5,7 @@ import os
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
@@ -29,7 +30,10 @@ class ActionModule(ActionBase):
         try:
             made = cache_pages.report(deployment, args["policies"][deployment], reported)
         except cache_pages.NothingScanned as error:
-            return {"failed": True, "msg": f"No instance of {deployment} could be walked. {error}."}
+            return {
+                "failed": True,
+                "msg": f"[CACHE_NO_INSTANCE_SCANNED] No instance of {deployment} could be walked. {error}.",
+            }
         lines = list(cache_pages.lines(made))
         if not self._task.check_mode:
             base = os.path.join(os.path.realpath(args["dir"]), deployment)
@@ -39,8 +43,8 @@ class ActionModule(ActionBase):
                 for line in lines:
                     self._display.display(line)
                 why = f"{base}.html or {base}.json cannot be written: {type(error).__name__}: {error}"
-                return {"failed": True, "msg": f"The report stands above. {why}"}
-            lines += ["", f"Written: {base}.html and {base}.json"]
+                return {"failed": True, "msg": f"[CACHE_REPORT_WRITE_FAILED] The report stands above. {why}"}
+            lines += ["", f"[CACHE_REPORT_WRITE] Written: {base}.html and {base}.json"]
         return {"changed": False, "report": lines}
 
     def _pages(self, made, base, template):
@@ -52,11 +56,11 @@ class ActionModule(ActionBase):
 def _reported_by(result):
     """What a host told; one that was not asked, or could not be, says why."""
     if not result or result.get("skipped"):
-        return {"why": "it is not in this run (--limit)"}
+        return {"why": "[CACHE_HOST_EXCLUDED] it is not in this run (--limit)"}
     if result.get("unreachable"):
-        return {"why": "its machine cannot be reached over SSH"}
+        return {"why": "[HOST_UNREACHABLE] its machine cannot be reached over SSH"}
     if result.get("failed"):
-        return {"why": str(result.get("msg", "the module failed"))}
+        return {"why": with_default("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
     return result
 
 

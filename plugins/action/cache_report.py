@@ -17,9 +17,15 @@ class ActionModule(ActionBase):
         deployment, errors = cache_members.request("cache_report", args.pop("deployment"), policies)
         for name, least in (("rate", 1000), ("seconds", 1)):
             if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < least:
-                errors.append(f"cache_report_{name}: must be a whole number of at least {least}, not {args[name]!r}")
+                errors.append(
+                    f"[VAR_OUT_OF_RANGE] cache_report_{name}: must be a whole number of at least {least}, "
+                    f"not {args[name]!r}"
+                )
         if errors:
-            return {"failed": True, "msg": "\n".join(["No server was asked.", *[f"- {text}" for text in errors]])}
+            return {
+                "failed": True,
+                "msg": "\n".join(["[CACHE_REQUEST_INVALID] No server was asked.", *[f"- {text}" for text in errors]]),
+            }
         host = task_vars["inventory_hostname"]
         instance = instances.get(host, {})
         if instance.get("deployment") != deployment:

@@ -14,7 +14,8 @@ class ActionModule(ActionBase):
         try:
             args["files"] = [{"family": family, "sha256": digest_of_file(path)} for family, path in paths.items()]
         except OSError as error:
-            return {"failed": True, "msg": f"{error.filename} cannot be read: {error.strerror}. No host was touched."}
+            problem = f"{error.filename} cannot be read: {error.strerror}"
+            return {"failed": True, "msg": f"[CACHE_WARM_FILE_UNREADABLE] {problem}. No host was touched."}
         result = self._execute_module(module_args=args, task_vars=task_vars)
         if result.get("failed") or self._task.check_mode or not result.get("wanted"):
             return result

@@ -47,16 +47,25 @@ def cache_warm_request(policies, deployment, names):
     deployment = deployment or (next(iter(known)) if len(known) == 1 else "")
     if deployment not in known:
         if not known:
-            text = "No deployment has a family with `warm`; write how one is filled into cache_families"
+            text = (
+                "[CACHE_WARM_NOT_CONFIGURED] No deployment has a family with `warm`; "
+                "write how one is filled into cache_families"
+            )
         elif deployment:
-            text = f"cache_warm: {deployment} has no family with `warm`{did_you_mean(deployment, known)}"
+            text = (
+                f"[CACHE_DEPLOYMENT_NOT_WARMED] cache_warm: {deployment} has no family with "
+                f"`warm`{did_you_mean(deployment, known)}"
+            )
         else:
-            text = f"cache_warm: is missing; write the deployment, one of {', '.join(known)}"
+            text = (
+                f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is missing; write the deployment, one of {', '.join(known)}"
+            )
         return {"deployment": "", "families": {}, "errors": [text]}
     families = known[deployment]
     wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)
     errors = [
-        f"cache_warm_families: {deployment} does not warm {name}; write one or more of {', '.join(families)}"
+        f"[CACHE_FAMILY_NOT_WARMED] cache_warm_families: {deployment} does not warm {name}; "
+        f"write one or more of {', '.join(families)}"
         for name in wanted
         if name not in families
     ]

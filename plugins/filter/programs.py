@@ -14,7 +14,7 @@ ELECTION = (
 )
 # What a package imports from beside it; all files of the package itself are shipped.
 BESIDE = {
-    "cache": (*("host/__init__.py", "host/atomic.py", "host/endpoint.py"), *ELECTION, "redis/resp.py"),
+    "cache": (*("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py"), *ELECTION, "redis/resp.py"),
     "backup": (
         *("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py"),
         *(*ELECTION, "redis/value.py"),

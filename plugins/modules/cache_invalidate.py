@@ -95,7 +95,7 @@ def run(module):
     steps, dropped = [], {}
     if options["flush"]:
         keys = client.dbsize()
-        steps = [f"FLUSHDB: drop all {keys} keys"] if keys else []
+        steps = [f"[CACHE_FLUSH_DATABASE] FLUSHDB: drop all {keys} keys"] if keys else []
         dropped = {"*": keys} if keys else {}
         if keys and not module.check_mode:
             client.flushdb(asynchronous=True)
@@ -110,7 +110,8 @@ def run(module):
             if number:
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number
                 steps.append(
-                    f"{target['family']}: drop {number} of {step_text(target, database)}: {shown(number, some)}"
+                    f"[CACHE_DELETE_KEYS] {target['family']}: drop {number} of {step_text(target, database)}: "
+                    f"{shown(number, some)}"
                 )
     module.exit_json(
         changed=bool(dropped),
@@ -139,7 +140,7 @@ def main():
     try:
         run(module)
     except (connection.redis.RedisError, OSError) as error:
-        module.fail_json(msg=f"The cache could not be asked: {error}", steps=[])
+        module.fail_json(msg=f"[CACHE_SERVER_UNAVAILABLE] The cache could not be asked: {error}", steps=[])
 
 
 if __name__ == "__main__":

@@ -112,7 +112,13 @@ def main():
         run(module)
     except (connection.redis.RedisError, OSError) as error:
         # the others go on, and the report tells of it
-        module.exit_json(changed=False, role="", walked=False, why=f"the server does not answer: {error}", facts={})
+        module.exit_json(
+            changed=False,
+            role="",
+            walked=False,
+            why=f"[CACHE_SERVER_UNAVAILABLE] the server does not answer: {error}",
+            facts={},
+        )
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import wor
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe import line, planned, replaced, sentence
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import folders
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import resp
 
 DOCUMENTATION = r"""
@@ -141,11 +142,11 @@ def check(module, job):
     # asked for where it is needed alone: Ansible warns of a folder that it makes
     folder = module.tmpdir if job["database"].get("ca") else ""
     found = warm_job.look(with_ca(job, folder), module.params["samples"])
-    broken = [f"{each['family']}: {each['why']}" for each in found or [] if each["why"]]
+    broken = [with_context(each["family"], each["why"]) for each in found or [] if each["why"]]
     steps = planned(job, found or [], module.params["files"])
     result = {"steps": steps, "reports": found or [], "notes": [] if found is not None else [replica(job)]}
     if broken:
-        module.fail_json(msg=f"Nothing was filled. {'; '.join(broken)}.", **result)
+        module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was filled. {'; '.join(broken)}.", **result)
     changed = any(each["missing"] or replaced(job, each) for each in found or [])
     with warm_job.connect(job) as connection:
         slots = Slots(connection).texts() if found is not None else []
@@ -153,7 +154,7 @@ def check(module, job):
 
 
 def replica(job):
-    return f"a replica of {job['deployment']}; its primary is filled"
+    return f"[CACHE_WARM_REPLICA_SKIPPED] a replica of {job['deployment']}; its primary is filled"
 
 
 def run(module, job, folder):
@@ -169,22 +170,31 @@ def run(module, job, folder):
         name = _started(with_ca(job, folder), folder, until)
         if not name and not module.params["seconds"]:
             why = "another run fills this cache, and no time is left of cache_warm_seconds"
-            module.fail_json(msg=f"Nothing was filled: {why}.", steps=[])
+            module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was filled: {why}.", steps=[])
         if not name:
-            return {"steps": [], "moving": {"message": "waits for another run that fills this cache", "follow": {}}}
+            return {
+                "steps": [],
+                "moving": {"message": "[CACHE_WARM_LOCKED] waits for another run that fills this cache", "follow": {}},
+            }
     found = _last(module, folder, name) if late else warm_worker.follow(folder, name, until)
     if not found["ended"]:
         return {"steps": [], "moving": {"message": line(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
-        module.fail_json(msg=f"Nothing more was filled: {found['why']}.", steps=[])
+        module.fail_json(msg=with_context("Nothing more was filled", f"{found['why']}."), steps=[])
     reports = found["reports"]
     steps = [sentence(report) for report in reports]
-    notes = [f"meanwhile the server has evicted {found['evicted']} keys"] if found["evicted"] else []
+    notes = (
+        [f"[CACHE_WARM_KEYS_EVICTED] meanwhile the server has evicted {found['evicted']} keys"]
+        if found["evicted"]
+        else []
+    )
     result = {"steps": steps, "reports": reports, "notes": notes, "changed": any(each["written"] for each in reports)}
     result["slots"] = found["slots"] if found["primary"] else []
     if any(report["state"] in ("failed", "interrupted") for report in reports):
         names = [report["family"] for report in reports if report["state"] in ("failed", "interrupted")]
-        module.fail_json(msg=f"Not filled to the end: {', '.join(names)}. {'. '.join(steps)}.", **result)
+        module.fail_json(
+            msg=f"[CACHE_WARM_INCOMPLETE] Not filled to the end: {', '.join(names)}. {'. '.join(steps)}.", **result
+        )
     return result
 
 
@@ -198,7 +208,7 @@ def _last(module, folder, name):
         why = (
             "no time is left of cache_warm_seconds; the filling was told to end, and waits for its source or the server"
         )
-        module.fail_json(msg=f"Not filled to the end: {why}.", steps=[])
+        module.fail_json(msg=f"[CACHE_WARM_STOP_TIMEOUT] Not filled to the end: {why}.", steps=[])
     return found
 
 
@@ -236,13 +246,13 @@ def main():
             names = warm_worker.running(folder)
             if not module.check_mode:
                 warm_worker.end(folder, names)
-            steps = ["end the filling that is under way"] if names else []
+            steps = ["[CACHE_WARM_STOP] end the filling that is under way"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
             check(module, job)
         module.exit_json(**{"changed": False, "primary": True, **run(module, job, folder)})
     except (resp.Refused, warm_worker.Lost, OSError) as error:
-        module.fail_json(msg=f"{str(error)[:1].upper()}{str(error)[1:]}.", steps=[])
+        module.fail_json(msg=with_default("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 
 if __name__ == "__main__":

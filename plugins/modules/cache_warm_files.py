@@ -119,7 +119,11 @@ def main():
         gid = 0
     sent = {file["family"]: file["sent"] for file in files if file["sent"]}
     steps = plan(files, gid, observe(folder))
-    words = {"write": "write the file of", "own": "hand over the file of", "remove": "remove the file of"}
+    words = {
+        "write": "[FILE_WRITE] write the file of",
+        "own": "[FILE_SET_PERMISSIONS] hand over the file of",
+        "remove": "[FILE_REMOVE] remove the file of",
+    }
     result = {
         "steps": [f"{words[do]} {family}" for do, family in steps],
         "wanted": [family for do, family in steps if do == "write" and family not in sent],

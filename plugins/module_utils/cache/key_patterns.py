@@ -32,7 +32,10 @@ class Pattern:
         self.names = [value for kind, value in self.parts if kind == "name"]
         for one, other in zip(self.parts, self.parts[1:]):
             if "text" not in (one[0], other[0]):
-                raise ValueError(f"has nothing between {_shown(one)} and {_shown(other)}; write a colon between them")
+                raise ValueError(
+                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has nothing between {_shown(one)} and {_shown(other)}; "
+                    "write a colon between them"
+                )
 
     def regex(self):
         """Return what matches its keys, as text of a regular expression of bytes."""
@@ -75,7 +78,9 @@ def _part(found):
         return "any", "*"
     name = PLACEHOLDER.fullmatch(found)
     if not name:
-        raise ValueError(f"has {found!r}, which is no placeholder; write one as {{user_id}}")
+        raise ValueError(
+            f"[CACHE_PATTERN_INVALID_PLACEHOLDER] has {found!r}, which is no placeholder; write one as {{user_id}}"
+        )
     return "name", name[1]
 
 

@@ -17,12 +17,13 @@ def database(host, own, hostvars, cluster):
     mode = own["app_env_database_sslmode"]
     if mode not in ssl_modes():
         where = label_of("app_env_database_sslmode", mode)
-        raise Wrong(f"{where}: must be {' or '.join(ssl_modes())}, not {mode!r}")
+        raise Wrong(f"[VAR_INVALID_CHOICE] {where}: must be {' or '.join(ssl_modes())}, not {mode!r}")
     for node in cluster["nodes"]:
         if machine(host, hostvars) == machine(node["host"], hostvars):
             raise Wrong(
-                f"ansible_host of {host}: is the machine of {node['host']}; from there the database lets in its nodes"
-                " alone, by certificate. Put the application on another machine"
+                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: is the machine of {node['host']}; "
+                "from there the database lets in its nodes alone, by certificate. "
+                "Put the application on another machine"
             )
     coordinator = cluster["coordinator"]
     secret = password(hostvars, coordinator, "citus_password")

@@ -50,14 +50,16 @@ def as_text(value):
     if isinstance(value, bool):
         return "true" if value else "false"
     if not isinstance(value, (str, int, float)):
-        raise ValueError(f"must be a plain value, not {kind_of(value)}; write it as text in quotes")
+        raise ValueError(f"[VAR_WRONG_TYPE] must be a plain value, not {kind_of(value)}; write it as text in quotes")
     text = str(value)
     if re.search(r"[\n\r\0]", text):
-        raise ValueError("must be one line, without line breaks and NUL; encode it, in base64 for example")
+        raise ValueError(
+            "[VAR_LINE_BREAK] must be one line, without line breaks and NUL; encode it, in base64 for example"
+        )
     try:
         text.encode()
     except UnicodeEncodeError:
-        raise ValueError("is not valid UTF-8; encode it, in base64 for example") from None
+        raise ValueError("[APP_ENV_INVALID_ENCODING] is not valid UTF-8; encode it, in base64 for example") from None
     return text
 
 
@@ -73,9 +75,9 @@ def wrong_value(value):
 def wrong_name(key):
     """Return what is wrong with the name of a variable, or None."""
     if not isinstance(key, str) or not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", key):
-        return "is not a name; write letters, digits and _, and no digit first"
+        return "[APP_ENV_NAME_INVALID] is not a name; write letters, digits and _, and no digit first"
     if key in HELPERS.values():
-        return "is used by the file itself; give it another name"
+        return "[APP_ENV_NAME_RESERVED] is used by the file itself; give it another name"
     if OF_THE_SHELL.fullmatch(key):
-        return "belongs to the shell, which would not read it back; give it another name"
+        return "[APP_ENV_SHELL_VARIABLE] belongs to the shell, which would not read it back; give it another name"
     return None

@@ -3,6 +3,7 @@
 import re
 from urllib.parse import quote
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -53,7 +54,10 @@ def errors(hosts, hostvars, deployments, baseline, cluster=None, policies=None):
                 found.setdefault(text, []).append(host)
     for (address, path), names in _files(hosts, hostvars).items():
         if len(names) > 1:
-            text = f"app_env_path: {path} of {address[0]} would be written for two applications; give each its own"
+            text = (
+                f"[APP_ENV_PATH_CONFLICT] app_env_path: {path} of {address[0]} would be written for two applications; "
+                "give each its own"
+            )
             found.setdefault(text, []).extend(names)
     return [f"{text} [{', '.join(names)}]" for text, names in found.items()]
 
@@ -107,7 +111,7 @@ def _unknown(variables):
     known = defaults()
     for name in variables:
         if name.startswith("app_env") and name not in known:
-            yield f"{label_of(name, name)}: there is no such variable{did_you_mean(name, known)}"
+            yield f"[VAR_UNKNOWN] {label_of(name, name)}: there is no such variable{did_you_mean(name, known)}"
 
 
 def _location(own):
@@ -115,7 +119,9 @@ def _location(own):
     for part, (form, rule) in LOCATION.items():
         value = own[f"app_env_{part}"]
         if not isinstance(value, str) or not re.fullmatch(form, value):
-            wrong.append(f"{label_of(f'app_env_{part}', value)}: must be {rule.format(**defaults())}")
+            wrong.append(
+                f"[VAR_INVALID_FORMAT] {label_of(f'app_env_{part}', value)}: must be {rule.format(**defaults())}"
+            )
     if wrong:
         raise Wrong(*wrong)
     return {part: own[f"app_env_{part}"] for part in LOCATION}
@@ -125,18 +131,18 @@ def _settings(declared, baseline, ttls):
     """Return the application's own keys: what the inventory says, laid over the baseline; null takes one away."""
     computed = {**COMPUTED, **dict.fromkeys(ttls, "write cache_ttls of the deployment")}
     if not isinstance(declared, dict):
-        raise Wrong(f"{label_of('app_env', declared)}: must be a mapping of keys and values")
+        raise Wrong(f"[VAR_WRONG_TYPE] {label_of('app_env', declared)}: must be a mapping of keys and values")
     merged, wrong = dict(baseline), []
     for key in declared:
         try:
             merged[key] = declared[key]  # evaluated here
-            problem = f"is computed; {computed[key]}" if key in computed else env.wrong_name(key)
+            problem = f"[APP_ENV_KEY_COMPUTED] is computed; {computed[key]}" if key in computed else env.wrong_name(key)
             if not problem and merged[key] is not None:
                 problem = next(misread(merged[key]), None) or env.wrong_value(merged[key])
         except BROKEN as error:
             problem = cannot(error)
         if problem:
-            wrong.append(f"{label_of(f'{key} in app_env', merged.get(key), key)}: {problem}")
+            wrong.append(with_context(label_of(f"{key} in app_env", merged.get(key), key), problem))
     if wrong:
         raise Wrong(*wrong)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}
@@ -163,16 +169,18 @@ def _deployment(name, deployments):
     if name in deployments or (not name and len(deployments) == 1):
         return name or known
     if not name:
-        raise Wrong(f"app_env_deployment: is missing; write one of {known}")
+        raise Wrong(f"[VAR_MISSING] app_env_deployment: is missing; write one of {known}")
     label, hint = label_of("app_env_deployment", name), did_you_mean(name, deployments) or "."
-    raise Wrong(f"{label}: there is no deployment {name}{hint} The inventory has {known}")
+    raise Wrong(f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}")
 
 
 def _standalone(name, deployment, host, chosen, hostvars):
     nodes = deployment["nodes"]
     if not chosen and len(nodes) > 1:
         hosts = ", ".join(node["host"] for node in nodes)
-        raise Wrong(f"app_env_primary: is missing, and each server of {name} stands alone; write one of {hosts}")
+        raise Wrong(
+            f"[VAR_MISSING] app_env_primary: is missing, and each server of {name} stands alone; write one of {hosts}"
+        )
     node = _chosen(name, nodes, chosen or nodes[0]["host"])
     return _of_one(_seen_from(host, node, hostvars), hostvars), []
 
@@ -191,7 +199,10 @@ def _replication(name, deployment, _host, chosen, hostvars):
 
 def _sentinel(name, deployment, _host, chosen, hostvars):
     if chosen:
-        raise Wrong(f"{label_of('app_env_primary', chosen)}: the Sentinels of {name} know the primary; leave it out")
+        raise Wrong(
+            f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
+            f"the Sentinels of {name} know the primary; leave it out"
+        )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
     endpoints = ",".join(map(endpoint, sentinels))
     secret = password(hostvars, nodes[0], "redis_password")
@@ -208,7 +219,10 @@ def _sentinel(name, deployment, _host, chosen, hostvars):
 
 def _nodes(name, deployment, _host, chosen, hostvars):
     if chosen:
-        raise Wrong(f"{label_of('app_env_primary', chosen)}: the nodes of {name} know the primaries; leave it out")
+        raise Wrong(
+            f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
+            f"the nodes of {name} know the primaries; leave it out"
+        )
     nodes = deployment["nodes"]
     values = {
         "REDIS_CLUSTER_NODES": ",".join(map(endpoint, nodes)),
@@ -230,7 +244,9 @@ def _chosen(name, nodes, host):
     if host in hosts:
         return nodes[hosts.index(host)]
     label = label_of("app_env_primary", host)
-    raise Wrong(f"{label}: {host} is not in the deployment {name}; write one of {', '.join(hosts)}")
+    raise Wrong(
+        f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; write one of {', '.join(hosts)}"
+    )
 
 
 def _seen_from(host, node, hostvars):
@@ -242,4 +258,7 @@ def _seen_from(host, node, hostvars):
     if machine(host, hostvars) == machine(node["host"], hostvars):
         return {**node, "address": local[0]}
     label = f"{label_of('redis_bind', bind)} of {node['host']}"
-    raise Wrong(f"{label}: it listens on its own machine alone, which {host} is not; add {node['address']}")
+    raise Wrong(
+        f"[APP_REDIS_LOOPBACK_ONLY] {label}: it listens on its own machine alone, which {host} is not; "
+        f"add {node['address']}"
+    )

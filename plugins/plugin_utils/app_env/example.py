@@ -18,7 +18,7 @@ def errors(hosts, hostvars, groups):
     hosts = [host for host in hosts if boolean(hostvars[host].get("app_example"), strict=False)]
     for group, what in (("redis", "its cache"), ("citus_coordinator", "its database")):
         if not groups.get(group):
-            found[f"the group {group} has no host, and the example needs {what}"] = []
+            found[f"[APP_GROUP_EMPTY] the group {group} has no host, and the example needs {what}"] = []
     for host in hosts:
         try:
             sentences = list(_of(host, hostvars))
@@ -29,7 +29,11 @@ def errors(hosts, hostvars, groups):
     machines = [machine(host, hostvars) for host in hosts]
     if len(machines) > len(set(machines)):
         twice = [host for host, at in zip(hosts, machines, strict=True) if machines.count(at) > 1]
-        found["app_example: these are one machine, which runs the example once; write it for one of them"] = twice
+        text = (
+            "[APP_EXAMPLE_SHARED_MACHINE] app_example: these are one machine, which runs the example once; "
+            "write it for one of them"
+        )
+        found[text] = twice
     return [f"{text} [{', '.join(names)}]" if names else text for text, names in found.items()]
 
 
@@ -37,21 +41,30 @@ def _of(host, hostvars):
     own = {name: read(hostvars, host, name, default) for name, default in defaults().items()}
     if own["app_env_owner"] in ("root", 0):
         where = label_of("app_env_owner", own["app_env_owner"])
-        yield f"{where}: write a user of its own, such as chat; it does not run as root, and makes the user"
+        yield (
+            f"[APP_EXAMPLE_ROOT_OWNER] {where}: write a user of its own, such as chat; it does not run as root, "
+            "and makes the user"
+        )
     if not str(own["app_env_path"]).endswith("/.env"):
         where = label_of("app_env_path", own["app_env_path"])
-        yield f"{where}: must end with /.env, which the example looks for"
+        yield f"[APP_EXAMPLE_ENV_MISNAMED] {where}: must end with /.env, which the example looks for"
     if normal(str(own["app_env_path"])).startswith(HIDDEN):
         where = label_of("app_env_path", own["app_env_path"])
-        yield f"{where}: the unit of the example sees neither homes nor /tmp; write another, such as /srv/app/.env"
+        yield (
+            f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {where}: the unit of the example sees neither homes nor /tmp; "
+            "write another, such as /srv/app/.env"
+        )
     settings = own["app_env"] if isinstance(own["app_env"], dict) else {}
     if len(str(settings.get("SESSION_KEY") or "")) < KEY:
         where = label_of("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
-        yield f"{where}: write {KEY} letters or more, in a vault; tokens are signed with it, on each host with the same"
+        yield (
+            f"[APP_SESSION_KEY_TOO_SHORT] {where}: write {KEY} letters or more, in a vault; "
+            "tokens are signed with it, on each host with the same"
+        )
     known = role_files.options("app_example")
     for written in hostvars[host]:
         if written.startswith("app_example") and written not in known:
-            yield f"{label_of(written, written)}: there is no such variable{did_you_mean(written, known)}"
+            yield f"[VAR_UNKNOWN] {label_of(written, written)}: there is no such variable{did_you_mean(written, known)}"
     port = read(hostvars, host, "app_example_port", known["app_example_port"]["default"])
     if validation.integer(port, 0) not in range(1, 65536):
-        yield f"{label_of('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"
+        yield f"[VAR_OUT_OF_RANGE] {label_of('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"

@@ -1,6 +1,7 @@
 """What the parts of an .env have in common: how a variable is read, and how a wrong one is told."""
 
 from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.common.origin import origin
@@ -20,7 +21,7 @@ def read(hostvars, host, name, default=None):
         # one that refers to nothing says so when it is used
         value = str(value) if isinstance(value, Undefined) else value
     except BROKEN as error:
-        raise Wrong(f"{name} of {host}: {cannot(error)}") from error
+        raise Wrong(with_context(f"{name} of {host}", cannot(error))) from error
     return default if value is None else value
 
 
@@ -30,14 +31,14 @@ def machine(host, hostvars):
 
 
 def cannot(error):
-    return f"cannot be evaluated: {str(error).splitlines()[0]}"
+    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {str(error).splitlines()[0]}"
 
 
 def password(hostvars, end, name, default=None):
     value = read(hostvars, end["host"], name, default)
     problem = env.wrong_value(value)
     if problem:
-        raise Wrong(f"{label_of(name, value)} of {end['host']}: {problem}")
+        raise Wrong(with_context(f"{label_of(name, value)} of {end['host']}", problem))
     return value
 
 

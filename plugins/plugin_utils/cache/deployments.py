@@ -6,14 +6,20 @@ def request(variable, name, policies):
     if name in policies:
         return name, []
     if name:
-        return None, [f"{variable}: no deployment {name} has key families; write one of {', '.join(policies)}"]
+        return None, [
+            f"[CACHE_DEPLOYMENT_UNKNOWN] {variable}: no deployment {name} has key families; "
+            f"write one of {', '.join(policies)}"
+        ]
     if len(policies) == 1:
         return next(iter(policies)), []
     if not policies:
-        return None, ["no deployment of the inventory has key families"]
+        return None, ["[CACHE_NO_FAMILIES] no deployment of the inventory has key families"]
     first = next(iter(policies))
     known = ", ".join(policies)
-    return None, [f"{variable}: several have key families; name one, such as -e {variable}={first} ({known})"]
+    return None, [
+        f"[CACHE_DEPLOYMENT_REQUIRED] {variable}: several have key families; name one, "
+        f"such as -e {variable}={first} ({known})"
+    ]
 
 
 def nodes(deployment, instances):

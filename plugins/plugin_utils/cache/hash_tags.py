@@ -22,7 +22,8 @@ def warning(policy):
     if not events:
         return None
     return (
-        f"{policy['deployment']} is a cluster, and the keys that an event drops are in several slots "
+        f"[CACHE_EVENT_CROSS_SLOT] {policy['deployment']} is a cluster, "
+        "and the keys that an event drops are in several slots "
         f"({', '.join(events)}): an application that drops them by one DEL or in one transaction gets CROSSSLOT. "
         "Let it drop them one by one, or give their families one hash tag, such as user_profile:{<user_id>}"
     )

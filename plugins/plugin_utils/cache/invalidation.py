@@ -13,8 +13,11 @@ def deployment(variable, value, policies):
         return next(iter(policies)), None
     if value in policies:
         return value, None
-    problem = f"there is no cache called {value}{did_you_mean(value, policies)}" if value else "is missing"
-    return None, f"{variable}: {problem}; write a deployment with key families ({known})"
+    if value:
+        code, problem = "[CACHE_DEPLOYMENT_UNKNOWN]", f"there is no cache called {value}{did_you_mean(value, policies)}"
+    else:
+        code, problem = "[CACHE_DEPLOYMENT_REQUIRED]" if policies else "[CACHE_NO_FAMILIES]", "is missing"
+    return None, f"{code} {variable}: {problem}; write a deployment with key families ({known})"
 
 
 def request(variables, policies):
@@ -22,14 +25,18 @@ def request(variables, policies):
     ways = [name for name in ("event", "family", "flush") if variables.get(name)]
     if len(ways) != 1:
         given = " and ".join(ways)
+        if ways:
+            return None, [f"[CACHE_TARGET_AMBIGUOUS] write one of event, family and flush, not {given}"]
         return None, [
-            f"write one of event, family and flush, not {given}"
-            if ways
-            else "say what to drop: -e 'event=message_sent user1=7 user2=42', -e family=message, -e flush=<deployment>"
+            "[CACHE_TARGET_MISSING] say what to drop: -e 'event=message_sent user1=7 user2=42', "
+            "-e family=message, -e flush=<deployment>"
         ]
     name, wrong = deployment("cache_invalidate", variables.get("cache_invalidate") or variables.get("flush"), policies)
     if variables.get("flush") and (wrong or variables["flush"] != name):
-        return None, [f"flush: drops every key; write the deployment as its confirmation ({', '.join(policies)})"]
+        return None, [
+            "[CACHE_FLUSH_UNCONFIRMED] flush: drops every key; "
+            f"write the deployment as its confirmation ({', '.join(policies)})"
+        ]
     if wrong:
         return None, [wrong]
     policy = policies[name]
@@ -43,24 +50,29 @@ def _family(variables, policy):
     family = variables["family"]
     if family not in policy["families"]:
         near = did_you_mean(family, policy["families"])
-        return [], [f"family: there is no {family}{near}; write one of {', '.join(policy['families'])}"]
+        return [], [
+            f"[CACHE_FAMILY_UNKNOWN] family: there is no {family}{near}; write one of {', '.join(policy['families'])}"
+        ]
     return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
 
 
 def _event(variables, policy):
     event, events = variables["event"], policy["events"]
     if event not in events:
-        return [], [f"event: there is no {event}{did_you_mean(event, events)}; write one of {', '.join(events)}"]
+        return [], [
+            f"[CACHE_EVENT_UNKNOWN] event: there is no {event}{did_you_mean(event, events)}; "
+            f"write one of {', '.join(events)}"
+        ]
     values, errors = {}, []
     for name in events[event]:
         value = variables.get(name)
         if value is None:
             errors.append(
-                f"{name}: is missing; {event} has {', '.join(events[event])}. "
+                f"[CACHE_EVENT_ARGUMENT_MISSING] {name}: is missing; {event} has {', '.join(events[event])}. "
                 f"Write {name}=..., or {name}='' to leave what needs it"
             )
         elif ":" in str(value):
-            errors.append(f"{name}: {value} has a colon, which no key has in that place")
+            errors.append(f"[CACHE_EVENT_ARGUMENT_INVALID] {name}: {value} has a colon, which no key has in that place")
         elif str(value):
             values[name] = str(value)
     targets = [
@@ -71,5 +83,5 @@ def _event(variables, policy):
         if all(each in values for each in Pattern(pattern).names)
     ]
     if not errors and not targets:
-        errors.append(f"event: {event} drops nothing with these arguments")
+        errors.append(f"[CACHE_EVENT_NO_TARGETS] event: {event} drops nothing with these arguments")
     return targets, errors

@@ -8,6 +8,7 @@ import re
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, overlap
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
@@ -59,7 +60,10 @@ def check(hosts, options, baseline, cluster=None):
         members = list(group)
         for name in LAYERS:
             if any(each.values.get(name) != members[0].values.get(name) for each in members):
-                text = f"{name}: differs between the hosts of {deployment}; write it once, into its group_vars"
+                text = (
+                    f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the hosts of {deployment}; write it once, "
+                    "into its group_vars"
+                )
                 found.setdefault(text, []).extend(each.name for each in members)
         if "cache_families" in members[0].values and members[0].values["cache_families"] is None:
             continue
@@ -128,17 +132,20 @@ def problems(host, policy):
         where = label_of(host, ("cache_families", name), f"{name} in cache_families")
         declared = _mapping(host.values.get("cache_families")).get(name)
         if declared is not None and not isinstance(declared, dict):
-            yield f"{where}: must be a mapping with {', '.join(KEYS)}, or null"
+            yield f"[VAR_WRONG_TYPE] {where}: must be a mapping with {', '.join(KEYS)}, or null"
             continue
         if not re.fullmatch(NAME, str(name)):
-            yield f"{where}: must be small letters, digits and underscores"
+            yield f"[CACHE_FAMILY_NAME_INVALID] {where}: must be small letters, digits and underscores"
         for text in _family(name, family, _mapping(declared), policy, patterns):
-            yield f"{where}: {text}"
+            yield with_context(where, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         key = overlap(one, other)
         if key is not None:
             where = label_of(host, ("cache_families", other_name), f"{other_name} in cache_families")
-            yield f"{where}: {other.text} overlaps {one.text} of {name}, such as in {key}; change one of them"
+            yield (
+                f"[CACHE_PATTERNS_OVERLAP] {where}: {other.text} overlaps {one.text} of {name}, such as in {key}; "
+                "change one of them"
+            )
 
 
 def _ttls(host, policy):
@@ -146,7 +153,7 @@ def _ttls(host, policy):
         where = label_of(host, ("cache_ttls", name), f"{name} in cache_ttls")
         wrong = env.wrong_name(name) or _wrong_seconds(value)
         if wrong:
-            yield f"{where}: {wrong}"
+            yield with_context(where, wrong)
 
 
 def _events(host, policy):
@@ -154,34 +161,40 @@ def _events(host, policy):
         where = label_of(host, ("cache_events", name), f"{name} in cache_events")
         fits = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
         if not fits or not arguments or not re.fullmatch(NAME, str(name)):
-            yield f"{where}: must be a list of arguments such as [user_id], names of small letters and underscores"
+            yield (
+                f"[CACHE_EVENT_INVALID] {where}: must be a list of arguments such as [user_id], "
+                "names of small letters and underscores"
+            )
 
 
 def _wrong_seconds(value):
     if isinstance(value, bool) or not isinstance(value, int):
-        return f"must be a whole number of seconds, not {value!r}"
-    return f"is {value}, with which no key would live; write at least 1" if value < 1 else None
+        return f"[VAR_WRONG_TYPE] must be a whole number of seconds, not {value!r}"
+    return f"[VAR_OUT_OF_RANGE] is {value}, with which no key would live; write at least 1" if value < 1 else None
 
 
 def _family(name, family, declared, policy, patterns):
     for key in declared:
         if key not in KEYS:
-            yield f"has no key {key!r}{did_you_mean(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] has no key {key!r}{did_you_mean(key, KEYS)}"
     if not isinstance(family.get("key"), str) or not family["key"]:
-        yield "key is missing; write its pattern, such as user_profile:{user_id}"
+        yield "[CACHE_PATTERN_MISSING] key is missing; write its pattern, such as user_profile:{user_id}"
     else:
         yield from _key(name, family["key"], patterns)
     if family["type"] not in TYPES:
-        yield f"type must be {KEYS['type']}, not {family['type']!r}"
+        yield f"[VAR_INVALID_CHOICE] type must be {KEYS['type']}, not {family['type']!r}"
     if family["ttl"] is None:
-        yield f"ttl is missing; write {KEYS['ttl']} ({', '.join(policy['ttls'])})"
+        yield f"[CACHE_TTL_MISSING] ttl is missing; write {KEYS['ttl']} ({', '.join(policy['ttls'])})"
     elif isinstance(family["ttl"], str):
-        yield f"ttl: there is no {family['ttl']} in cache_ttls{did_you_mean(family['ttl'], policy['ttls'])}"
+        yield (
+            f"[CACHE_TTL_UNKNOWN] ttl: there is no {family['ttl']} in "
+            f"cache_ttls{did_you_mean(family['ttl'], policy['ttls'])}"
+        )
     elif not family["ttl_name"] and _wrong_seconds(family["ttl"]):
-        yield f"ttl {_wrong_seconds(family['ttl'])}"
+        yield with_context("ttl", _wrong_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= LONGEST_JITTER:
-        yield f"jitter must be {KEYS['jitter']}, not {jitter!r}"
+        yield f"[VAR_OUT_OF_RANGE] jitter must be {KEYS['jitter']}, not {jitter!r}"
     yield from _invalidation(name, family["invalidated_by"], policy["events"], patterns)
     yield from cache_warming.problems(family, patterns.get(name))
 
@@ -190,33 +203,33 @@ def _key(name, key, patterns):
     try:
         pattern = Pattern(key)
     except ValueError as error:
-        yield f"key {error}"
+        yield with_context("key", error)
         return
     if any(kind == "any" for kind, _value in pattern.parts):
-        yield "key has a *; write a placeholder such as {user_id} for what differs"
+        yield "[CACHE_PATTERN_HAS_WILDCARD] key has a *; write a placeholder such as {user_id} for what differs"
     elif re.search(r"\s", key):
-        yield "key has a blank; write it without"
+        yield "[CACHE_PATTERN_HAS_WHITESPACE] key has a blank; write it without"
     elif len(set(pattern.names)) < len(pattern.names):
-        yield "key has one placeholder twice; give each a name of its own"
+        yield "[CACHE_PATTERN_DUPLICATE_PLACEHOLDER] key has one placeholder twice; give each a name of its own"
     else:
         patterns[name] = pattern
 
 
 def _invalidation(name, rules, events, patterns):
     if not isinstance(rules, dict):
-        yield f"invalidated_by must be {KEYS['invalidated_by']}"
+        yield f"[VAR_WRONG_TYPE] invalidated_by must be {KEYS['invalidated_by']}"
         return
     for event, texts in rules.items():
         if event not in events:
-            yield f"invalidated_by: there is no event {event}{did_you_mean(event, events)}"
+            yield f"[CACHE_EVENT_UNKNOWN] invalidated_by: there is no event {event}{did_you_mean(event, events)}"
             continue
         if texts is not None and not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
-            yield f"invalidated_by {event}: must be a list of patterns"
+            yield f"[VAR_WRONG_TYPE] invalidated_by {event}: must be a list of patterns"
             continue
         for text in texts or ():
             wrong = _rule(text, events[event], patterns.get(name))
             if wrong:
-                yield f"invalidated_by {event}: {text} {wrong}"
+                yield with_context(f"invalidated_by {event}: {text}", wrong)
 
 
 def _rule(text, arguments, key):
@@ -227,7 +240,10 @@ def _rule(text, arguments, key):
     for name in pattern.names:
         if name not in arguments:
             meant = did_you_mean(name, arguments)
-            return f"has the unknown placeholder {{{name}}}{meant}; it has {', '.join(arguments)}"
+            return (
+                f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{meant}; "
+                f"it has {', '.join(arguments)}"
+            )
     if key and overlap(pattern, key) is None:
-        return f"matches no key of {key.text}"
+        return f"[CACHE_RULE_NEVER_MATCHES] matches no key of {key.text}"
     return None

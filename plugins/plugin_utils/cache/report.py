@@ -2,6 +2,7 @@
 
 import datetime
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import shards as cache_shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
@@ -25,7 +26,7 @@ def report(deployment, policy, reported, now=None):
     """Return the report; `reported` is {host: what the module returned}, or {host: {why}} where there is no answer."""
     scanned = cache_shards.one_of_each(reported)
     if not scanned:
-        raise NothingScanned("; ".join(f"{host}: {each['why']}" for host, each in reported.items()))
+        raise NothingScanned("; ".join(with_context(host, each["why"]) for host, each in reported.items()))
     databases = cache_shards.databases([reported[host]["found"] for host in scanned])
     made = {
         "schema": SCHEMA,
@@ -81,7 +82,7 @@ def scan_text(scanned):
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
     each = f", {usec(scanned['page_seconds'] * 1e6)} of the server's time a page" if scanned["page_seconds"] else ""
     slower = " (a primary is walked more slowly)" if scanned["role"] == "primary" else ""
-    where = f"Walked {scanned['host']}: {scanned['why']}{slower}"
+    where = with_context(f"Walked {scanned['host']}", scanned["why"] + slower)
     return f"{where}; {scanned['seconds']:.1f} s, {count(round(rate))} keys/s{each}."
 
 
@@ -134,7 +135,7 @@ def _instances(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):
-            yield f"{host} told nothing: {reported['why']}"
+            yield with_context(f"{host} told nothing", reported["why"])
             continue
         lately = reported["interval"]
         limit = f" of {size(reported['maxmemory'])}" if reported["maxmemory"] else ""

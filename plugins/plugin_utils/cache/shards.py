@@ -28,17 +28,19 @@ def scan_summary(reported, hosts):
     return {
         "host": ", ".join(hosts),
         "role": "primary" if "primary" in roles else "replica",
-        "why": "one of each shard" + _missing(reported, hosts),
+        "why": _describe_coverage(reported, hosts),
         **{name: sum(walk[name] for walk in walks) for name in ("keys", "pages", "rate")},
         **{name: max(walk[name] for walk in walks) for name in ("seconds", "server_seconds", "page_seconds")},
         "by": "commands" if any(walk["by"] == "commands" for walk in walks) else "script",
     }
 
 
-def _missing(reported, hosts):
-    """Return what is not in the report, '' where all is."""
+def _describe_coverage(reported, hosts):
+    """Describe which shards were scanned; the result is a warning if some slots were not."""
     missing = slots_without(reported[host]["shard"]["slots"] for host in hosts)
-    return f", and nobody for {missing}, whose keys are missing here" if missing else ""
+    if missing:
+        return f"[CACHE_SLOTS_NOT_SCANNED] one of each shard, and nobody for {missing}, whose keys are missing here"
+    return "one of each shard"
 
 
 def slots_without(found):

@@ -25,6 +25,6 @@
 - name: Validate | Validate the variables of the application
   ansible.builtin.assert:
     that: __app_env_errors == []
-    fail_msg: "The .env has errors. No host was touched.\n- {{ __app_env_errors | join('\n- ') }}"
+    fail_msg: "[APP_ENV_INVALID] The .env has errors. No host was touched.\n- {{ __app_env_errors | join('\n- ') }}"
     quiet: true
   run_once: true

@@ -5,7 +5,8 @@
   ansible.builtin.assert:
     that: __app_env_lacks == []
     fail_msg: >-
-      {{ __app_env_lacks | join(' and ') }} {{ 'is' if __app_env_lacks | length == 1 else 'are' }} not on the controller, and the application would
+      [APP_CA_MISSING] {{ __app_env_lacks | join(' and ') }}
+      {{ 'is' if __app_env_lacks | length == 1 else 'are' }} not on the controller, and the application would
       trust nobody. Bring the folder back, or run playbooks/site.yml first, which makes a new one. Nothing was changed.
     quiet: true
 

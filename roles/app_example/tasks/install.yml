@@ -9,7 +9,8 @@
 - name: Install | Validate the example against the machine
   ansible.builtin.assert:
     that: __app_example_written.refused == []
-    fail_msg: "The example cannot run on {{ inventory_hostname }}. Nothing was changed there.\n- {{ __app_example_written.refused | join('\n- ') }}"
+    fail_msg: "[APP_EXAMPLE_PREFLIGHT_FAILED] The example cannot run on {{ inventory_hostname }}.
+      Nothing was changed there.\n- {{ __app_example_written.refused | join('\n- ') }}"
     quiet: true
 
 - name: Install | Install what makes virtual environments

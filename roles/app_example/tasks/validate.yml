@@ -4,7 +4,7 @@
 - name: Validate | Validate the variables of the example
   ansible.builtin.assert:
     that: __app_example_errors == []
-    fail_msg: "The example application has errors. No host was touched.\n- {{ __app_example_errors | join('\n- ') }}"
+    fail_msg: "[APP_EXAMPLE_INVALID] The example application has errors. No host was touched.\n- {{ __app_example_errors | join('\n- ') }}"
     quiet: true
   run_once: true
 

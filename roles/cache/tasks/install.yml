@@ -23,7 +23,8 @@
 
 - name: Install | Report what a check run cannot know
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }}: which versions of {{ __cache_installed.missing | join(', ') }} come is not known yet: {{ __cache_installed.unseen }}"
+    msg: "[APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}:
+      which versions of {{ __cache_installed.missing | join(', ') }} come is not known yet: {{ __cache_installed.unseen }}"
   when: ansible_check_mode and __cache_installed.unseen != ''
 
 - name: Install | Copy the files that families are filled from

@@ -9,6 +9,7 @@ import os
 import time
 
 from ...host import atomic
+from ...host.codes import with_context
 from ...redis import local_client as connection
 from ...redis.election import elect, observe_shard, with_its_keys
 from ...redis.local_client import redis
@@ -26,8 +27,8 @@ def main(_verb, _arguments):
     except redis.ConnectionError as error:
         remove(job["file"])
         # that the server is down is told by others
-        done = f"nothing is told: {error}"
-    print(f"{job['policy']['deployment']}: {done}", flush=True)
+        done = f"[CACHE_SERVER_UNAVAILABLE] nothing is told: {error}"
+    print(with_context(job["policy"]["deployment"], done), flush=True)
 
 
 def read():
@@ -53,14 +54,14 @@ def run(job):
     whose = elect(client.info("replication"), job["host"], nodes)
     if not whose.mine:
         remove(job["file"])
-        return whose.why
+        return f"[CACHE_SCAN_SKIPPED] {whose.why}"
     # by plain commands, for which the user needs no right to run scripts
     found = survey(connect, job["policy"], job["rate"] / (PRIMARY if whose.role == "primary" else 1), "commands")
     # the same keys have the same name, whoever is walked and whoever is primary
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
     # until it is whole its name does not end in .prom, and the exporter takes no notice
     atomic.write(job["file"], metrics.text(found, job["policy"], time.time(), name))
-    return f"{whose.why}: {found['walk']['keys']} keys in {found['walk']['seconds']:.1f} s"
+    return f"[CACHE_SCAN_KEYS] {whose.why}: {found['walk']['keys']} keys in {found['walk']['seconds']:.1f} s"
 
 
 def remove(path):

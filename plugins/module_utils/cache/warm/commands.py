@@ -58,7 +58,7 @@ class Packer:
         try:
             return self._filled(row)
         except KeyError as error:
-            raise Unfit(f"has no {error.args[0]}") from error
+            raise Unfit(f"[CACHE_ROW_COLUMN_MISSING] has no {error.args[0]}") from error
 
     def lives(self):
         """Return the milliseconds that the next key lives."""
@@ -70,7 +70,7 @@ class Packer:
         try:
             value = row["value"]
         except KeyError as error:
-            raise Unfit("has no value") from error
+            raise Unfit("[CACHE_ROW_COLUMN_MISSING] has no value") from error
         if value is None:
             raise Empty
         if self.type == "string":
@@ -109,10 +109,10 @@ def _filler(pattern):
 
 def _part(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
-        raise Unfit(f"has {_json(value)} as {name}, which must be text or a whole number")
+        raise Unfit(f"[CACHE_ROW_KEY_WRONG_TYPE] has {_json(value)} as {name}, which must be text or a whole number")
     text = str(value)
     if not text or ":" in text:
-        raise Unfit(f"has {text!r} as {name}, with which the key would belong to no family")
+        raise Unfit(f"[CACHE_ROW_KEY_INVALID] has {text!r} as {name}, with which the key would belong to no family")
     return text
 
 
@@ -126,16 +126,18 @@ def _elements(kind, value):
         try:
             value = json.loads(value)
         except ValueError as error:
-            raise Unfit(f"has a value that is no JSON: {error}") from error
+            raise Unfit(f"[CACHE_ROW_VALUE_INVALID_JSON] has a value that is no JSON: {error}") from error
     if isinstance(value, list) and kind in ("list", "set"):
         return [_text(each) for each in value]
     if not isinstance(value, dict) or kind in ("list", "set"):
+        if kind in ("list", "set"):
+            raise Unfit("[CACHE_ROW_VALUE_NOT_ARRAY] has a value that is no JSON array")
         wanted = {"hash": "of fields", "zset": "of members and their scores"}
-        raise Unfit(f"has a value that is no JSON {'array' if kind in ('list', 'set') else 'object ' + wanted[kind]}")
+        raise Unfit(f"[CACHE_ROW_VALUE_NOT_OBJECT] has a value that is no JSON object {wanted[kind]}")
     if kind == "hash":
         return [_text(each) for pair in value.items() for each in pair]
     if not all(isinstance(score, (int, float)) and not isinstance(score, bool) for score in value.values()):
-        raise Unfit("has a score that is no number")
+        raise Unfit("[CACHE_ROW_SCORE_INVALID] has a score that is no number")
     return [_text(each) for member, score in value.items() for each in (score, member)]
 
 
@@ -199,16 +201,25 @@ class Memory:
 
 # What ends a family, by the first word of the server's answer: the state it is left in, and why.
 ENDS = {
-    "OOM": ("full", "the server takes no more writes, its memory is full (OOM)"),
-    "READONLY": ("interrupted", "this server has become a replica; the new primary is filled from its own host"),
-    "NOREPLICAS": ("interrupted", "the server takes no writes without a replica (min-replicas-to-write)"),
-    "LOADING": ("interrupted", "the server still loads its data"),
-    "MASTERDOWN": ("interrupted", "this server is a replica that has lost its primary"),
-    "NOSCRIPT": ("interrupted", "the script was taken from the server (SCRIPT FLUSH)"),
-    "MISCONF": ("failed", "the server takes no writes while it cannot save (MISCONF); see its log"),
-    "NOPERM": ("failed", "the user of the server may not do this"),
-    "NOAUTH": ("failed", "the server asks for a password"),
-    "MOVED": ("failed", "this server holds a part of the keys only"),
+    "OOM": ("full", "[CACHE_WARM_OUT_OF_MEMORY] the server takes no more writes, its memory is full (OOM)"),
+    "READONLY": (
+        "interrupted",
+        "[CACHE_WARM_PRIMARY_DEMOTED] this server has become a replica; the new primary is filled from its own host",
+    ),
+    "NOREPLICAS": (
+        "interrupted",
+        "[CACHE_WARM_TOO_FEW_REPLICAS] the server takes no writes without a replica (min-replicas-to-write)",
+    ),
+    "LOADING": ("interrupted", "[CACHE_WARM_SERVER_LOADING] the server still loads its data"),
+    "MASTERDOWN": ("interrupted", "[CACHE_WARM_PRIMARY_DOWN] this server is a replica that has lost its primary"),
+    "NOSCRIPT": ("interrupted", "[CACHE_WARM_SCRIPT_FLUSHED] the script was taken from the server (SCRIPT FLUSH)"),
+    "MISCONF": (
+        "failed",
+        "[CACHE_WARM_PERSISTENCE_FAILED] the server takes no writes while it cannot save (MISCONF); see its log",
+    ),
+    "NOPERM": ("failed", "[CACHE_WARM_PERMISSION_DENIED] the user of the server may not do this"),
+    "NOAUTH": ("failed", "[CACHE_WARM_AUTH_REQUIRED] the server asks for a password"),
+    "MOVED": ("failed", "[CACHE_WARM_KEY_MOVED] this server holds a part of the keys only"),
 }
 # Redis 6 puts what a script has run into behind words of its own: "ERR Error running script (...): ...: -OOM ...".
 CODE = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(ENDS)})\b", re.DOTALL)

@@ -1,5 +1,7 @@
 """What an operator is told of a filling. Pure."""
 
+from ...host.codes import code_of, text_of
+
 # What became of rows that are no key here now.
 LEFT = {
     "others": "are keys of other nodes",
@@ -14,9 +16,11 @@ def line(reports):
     now = next((report for report in reports if report["state"] == "filling"), None)
     ended = sum(report["state"] not in ("filling", "waiting") for report in reports)
     if not now:
-        return f"{ended} of {len(reports)} families done" if reports else "begins"
+        return (
+            f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done" if reports else "[CACHE_WARM_START] begins"
+        )
     counts = f"{now['from'] + now['read']} rows read, {now['written']} keys written, {now['kept']} were there"
-    return f"{ended} of {len(reports)} families done; {now['family']}: {counts}"
+    return f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done; {now['family']}: {counts}"
 
 
 def planned(job, counts, files):
@@ -45,7 +49,8 @@ def _planned(job, family, counts, files):
     pace = f"at most {job['rate']} a second" if job["rate"] else "without a limit of their rate"
     missing = f"{counts['missing']} of the first {counts['probed']} keys are not there"
     missing += ", the others are replaced" if replaced(job, counts) else ""
-    return f"fill {counts['family']} with {rows} ({missing}), which live {lives}, {pace}, from {source}"
+    code = "[CACHE_WARM_REPLACE_FAMILY]" if replaced(job, counts) else "[CACHE_WARM_FAMILY]"
+    return f"{code} fill {counts['family']} with {rows} ({missing}), which live {lives}, {pace}, from {source}"
 
 
 def sentence(report):
@@ -53,7 +58,10 @@ def sentence(report):
     counts = f"{report['read']} rows read, {report['written']} keys written, {report['kept']} were there"
     for key, text in LEFT.items():
         counts += f", {report[key]} {text}" if report[key] else ""
-    text = f"{report['family']}: {counts}"
+    # A family that ended early is reported under the code of the cause.
+    cause = code_of(report["why"])
+    code = f"[{cause}]" if cause else "[CACHE_WARM_FAMILY]"
+    text = f"{code} {report['family']}: {counts}"
     if report["seconds"]:
         text += f", in {report['seconds']:.1f} s"
         done = report["written"] + report["kept"]
@@ -61,8 +69,8 @@ def sentence(report):
     if report["from"]:
         text += f", from row {report['from'] + 1} on"
     if report["wrong"]:
-        text += f"; such as: {'; '.join(report['wrong'])}"
+        text += f"; such as: {'; '.join(map(text_of, report['wrong']))}"
     words = {"full": "stopped", "warm": "left", "interrupted": "interrupted", "failed": "failed"}
     if report["state"] in words:
-        text += f"; {words[report['state']]}: {report['why']}"
+        text += f"; {words[report['state']]}: {text_of(report['why'])}"
     return text

@@ -4,6 +4,7 @@ import collections
 import time
 import typing
 
+from ...host.codes import with_context, with_default
 from ...redis.resp import Refused
 from .commands import SCRIPT, Empty, Memory, Pace, Packer, Unfit, end_of, missing, shortest_life
 from .slots import Slots
@@ -60,9 +61,9 @@ class Filling:
         except Stopped as error:
             end = ("interrupted", str(error))
         except OSError as error:
-            end = ("interrupted", f"the connection to the server was lost ({error})")
+            end = ("interrupted", f"[CACHE_WARM_CONNECTION_LOST] the connection to the server was lost ({error})")
         except Refused as error:
-            end = end_of(str(error)) or ("failed", f"the server answers {error}")
+            end = end_of(str(error)) or ("failed", f"[CACHE_WARM_COMMAND_REJECTED] the server answers {error}")
         except _Ended as ended:
             end = ended.args
         finally:
@@ -97,7 +98,7 @@ class Filling:
                 report["empty"] += 1
                 continue
             except (Unfit, UnicodeEncodeError) as error:
-                self._wrong(f"row {position[0]} {error}")
+                self._wrong(with_context(f"row {position[0]}", with_default("[CACHE_ROW_INVALID_ENCODING]", error)))
                 continue
             if len(first) < FIRST:
                 first.append(packer.key(row).decode())
@@ -128,7 +129,9 @@ class Filling:
         self._answers()
         marks = self._checkpoint
         if self._connection.revived() and marks and self._connection.info("server")["run_id"] != marks.server:
-            raise _Ended("interrupted", "the server has restarted; the next run begins anew")
+            raise _Ended(
+                "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server has restarted; the next run begins anew"
+            )
 
     def _goes_on(self):
         why = self._stops() if self._stops else ""
@@ -144,7 +147,7 @@ class Filling:
                 self._answers()
                 self._memory.look()
             if not self._memory.take(self._cost):
-                raise _Ended("full", f"memory: {self._memory.text}")
+                raise _Ended("full", f"[CACHE_WARM_MEMORY_LIMIT] memory: {self._memory.text}")
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
@@ -159,7 +162,7 @@ class Filling:
         while len(self._sent) > left:
             self._counted(*self._sent.popleft())
             if self._probe and not self.report["written"] and self.report["kept"] >= PROBED:
-                raise _Ended("warm", f"its first {self.report['kept']} keys are all there")
+                raise _Ended("warm", f"[CACHE_ALREADY_WARM] its first {self.report['kept']} keys are all there")
 
     def _drain(self):
         """Read what is still on the wire: the next command on this connection would take it for its own answer."""
@@ -195,9 +198,9 @@ class Filling:
             # what comes behind is counted, and the next run begins before what was refused
             self._whole = False
             raise _Ended(*end)
-        self._wrong(f"the server answers {text}")
+        self._wrong(f"[CACHE_WARM_COMMAND_REJECTED] the server answers {text}")
         if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
-            raise _Ended("failed", f"the server refuses every key: {text}")
+            raise _Ended("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server refuses every key: {text}")
 
     def _wrong(self, text):
         self.report["failed"] += 1

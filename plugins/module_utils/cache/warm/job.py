@@ -43,7 +43,7 @@ def locked(folder, seconds=0):
                 break
             except BlockingIOError as error:
                 if time.monotonic() >= until:
-                    raise Busy("another run fills this cache") from error
+                    raise Busy("[CACHE_WARM_LOCKED] another run fills this cache") from error
                 time.sleep(0.2)
         yield descriptor
     finally:
@@ -59,20 +59,22 @@ def connect(job, seconds=30):
     except (OSError, resp.Refused) as error:
         if connection:
             connection.close()
-        raise type(error)(f"the server on {job['host']} port {job['port']} refuses: {error}") from error
+        raise type(error)(
+            f"[CACHE_SERVER_UNAVAILABLE] the server on {job['host']} port {job['port']} refuses: {error}"
+        ) from error
     return connection
 
 
 def limited(job, stops=None):
-    """Return what says why a run is to end, '' while it is not: it was on_report to, or its time is over."""
+    """Return a function that returns the reason to stop (cancellation or timeout), or '' to continue."""
     seconds = job.get("seconds")
     until = float("inf") if seconds is None else clock() + seconds
 
     def ends():
         if stops and stops():
-            return "the run was on_report to end"
+            return "[CACHE_WARM_CANCELLED] the run was cancelled"
         if clock() >= until:
-            return f"the {seconds} s that cache_warm_seconds leaves are over; the next run goes on"
+            return f"[CACHE_WARM_TIMEOUT] the {seconds} s that cache_warm_seconds leaves are over; the next run goes on"
         return ""
 
     return ends

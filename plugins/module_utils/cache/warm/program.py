@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 
+from ...host.codes import with_context, with_default
 from ...redis import resp
 from . import job as warm_job
 from . import watch
@@ -28,7 +29,7 @@ def job_of(names=()):
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
     unknown = [name for name in names if name not in job["families"]]
     if unknown:
-        raise SystemExit(f"there is no family {', '.join(unknown)} to fill")
+        raise SystemExit(f"[CACHE_FAMILY_NOT_WARMED] there is no family {', '.join(unknown)} to fill")
     job["families"] = {name: job["families"][name] for name in names or job["families"]}
     job["password"] = _credential("redis.password")
     if job["database"]:
@@ -58,25 +59,29 @@ class Signals:
 def fill(job, folder, signals, why="", wait=0):
     """Fill and say what came of it; return whether nothing has failed or was interrupted."""
     if why:
-        log(INFO, f"{job['deployment']} {why}: filling {', '.join(job['families'])}")
+        log(INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: filling {', '.join(job['families'])}")
     try:
         os.makedirs(folder, exist_ok=True)
         with warm_job.locked(folder, min(wait, job.get("seconds", wait))):
             result = warm_job.run(job, folder, stops=lambda: signals.stops, probe=bool(why))
     except (warm_job.Busy, resp.Refused, OSError) as error:
         # the run that is under way does it
-        log(WARNING, f"{job['deployment']} is not filled: {error}")
+        log(WARNING, with_context(f"{job['deployment']} is not filled", with_default("[CACHE_WARM_FAILED]", error)))
         return isinstance(error, warm_job.Busy)
     except Exception as error:  # noqa: BLE001 - a watcher that ends of it is started again, and comes here again
-        log(ERROR, f"{job['deployment']} is not filled, of an error in Cistern: {type(error).__name__}: {error}")
+        log(
+            ERROR,
+            f"[CACHE_WARM_INTERNAL_ERROR] {job['deployment']} is not filled, of an error in Cistern: "
+            f"{type(error).__name__}: {error}",
+        )
         return False
     if not result["primary"]:
-        log(INFO, f"{job['deployment']} is not filled from here: this server is a replica")
+        log(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] {job['deployment']} is not filled from here: this server is a replica")
         return True
     for report in result["reports"]:
         log(LEVELS.get(report["state"], INFO), sentence(report))
     if result["evicted"]:
-        log(WARNING, f"meanwhile the server has evicted {result['evicted']} keys")
+        log(WARNING, f"[CACHE_WARM_KEYS_EVICTED] meanwhile the server has evicted {result['evicted']} keys")
     return not any(report["state"] in ("failed", "interrupted") for report in result["reports"])
 
 

@@ -45,7 +45,7 @@ class File:
         try:
             self.digest = digest_of_file(path)
         except OSError as error:
-            raise Failed(f"{path} cannot be read: {error.strerror}") from error
+            raise Failed(f"[CACHE_WARM_FILE_UNREADABLE] {path} cannot be read: {error.strerror}") from error
 
     def rows(self, position=None):
         count, offset = position or (0, 0)
@@ -59,7 +59,7 @@ class File:
                 try:
                     row = json.loads(line)
                 except ValueError as error:
-                    row = Broken(f"is no JSON: {error}")
+                    row = Broken(f"[CACHE_ROW_INVALID_JSON] is no JSON: {error}")
                 yield row if row.__class__ is dict else _no_object(row), (count, offset)
 
     def count(self):
@@ -73,7 +73,7 @@ class Broken(str):
 
 
 def _no_object(row):
-    return row if isinstance(row, Broken) else Broken("is no JSON object")
+    return row if isinstance(row, Broken) else Broken("[CACHE_ROW_NOT_OBJECT] is no JSON object")
 
 
 def digest_of_file(path):
@@ -122,7 +122,7 @@ class Query:
         try:
             import psycopg2  # a host that fills from files has no need of it
         except ImportError as error:
-            raise Failed("python3-psycopg2 is not installed on this host") from error
+            raise Failed("[HOST_PYTHON_LIBRARY_MISSING] python3-psycopg2 is not installed on this host") from error
         database = self._database
         try:
             connection = psycopg2.connect(
@@ -138,7 +138,9 @@ class Query:
                 **({"sslrootcert": database["sslrootcert"]} if database.get("sslrootcert") else {}),
             )
         except psycopg2.Error as error:
-            raise Failed(f"the database at {database['host']} refuses: {sentence(error)}") from error
+            raise Failed(
+                f"[CACHE_WARM_DATABASE_UNAVAILABLE] the database at {database['host']} refuses: {sentence(error)}"
+            ) from error
         try:
             connection.set_session(readonly=True, isolation_level="REPEATABLE READ")
             with connection.cursor() as cursor:
@@ -147,9 +149,11 @@ class Query:
             yield connection
         except psycopg2.OperationalError as error:
             lost = connection.closed and not getattr(error, "pgcode", None)
-            raise (Gone if lost else Failed)(f"the database says: {sentence(error)}") from error
+            raise (Gone if lost else Failed)(
+                f"[CACHE_WARM_QUERY_FAILED] the database says: {sentence(error)}"
+            ) from error
         except psycopg2.Error as error:
-            raise Failed(f"the database says: {sentence(error)}") from error
+            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the database says: {sentence(error)}") from error
         finally:
             connection.close()
 

@@ -7,6 +7,7 @@ import sys
 import time
 import uuid
 
+from ...host.codes import with_default
 from ...redis import resp
 from . import checkpoint
 from . import job as warm_job
@@ -70,9 +71,11 @@ def _run(job, folder, path):
         write_state({"reports": [], "evicted": 0, "primary": True})
         write_state(warm_job.run(job, folder, write_state, lambda: bool(stops)), ended=True)
     except (OSError, resp.Refused) as error:
-        write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=str(error))
+        why = with_default("[CACHE_WARM_FAILED]", error)
+        write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - nobody sees its output
-        write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=f"{type(error).__name__}: {error}")
+        why = f"[CACHE_WARM_INTERNAL_ERROR] {type(error).__name__}: {error}"
+        write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
         raise
 
 
@@ -85,10 +88,10 @@ def follow(folder, name, until):
             os.unlink(path)
             return state
         if not state:
-            raise Lost("there is no filling called so")
+            raise Lost("[CACHE_WARM_JOB_UNKNOWN] there is no filling called so")
         if state["pid"] and not _runs(state["pid"]) and not checkpoint.read(path).get("ended"):
             os.unlink(path)
-            raise Lost("the filling was killed; the next run goes on where it was")
+            raise Lost("[CACHE_WARM_KILLED] the filling was killed; the next run goes on where it was")
         if time.monotonic() >= until:
             return state
         time.sleep(0.1)

@@ -18,7 +18,7 @@ __app_example_release_args:
   users: ["{{ app_env_owner }}"]
   packages: [python3-venv]
   checks:
-    - command: [python3, -c, "import sys; sys.exit(sys.version_info < (3, 11) and 'The example needs Python 3.11 or later.')"]
+    - command: [python3, -c, "import sys; sys.exit(sys.version_info < (3, 11) and '[APP_PYTHON_TOO_OLD] The example needs Python 3.11 or later.')"]
       files: ["{{ __app_example_dir }}/"]
   claims: "{{ __app_example_claims }}"
 # the port, and the names of its units
@@ -43,12 +43,13 @@ __app_example_libraries: |
   flock 9
   [ ! -e venv/complete/os.py ] || exit 0
   runuser --user {{ app_env_owner }} -- test -r {{ __app_example_at }}/requirements.lock || {
-    echo '{{ app_env_owner }} cannot read {{ __app_example_at }}: let others pass the folders above it (chmod o+x {{ __app_example_dir }}).' >&2
+    echo '[APP_RELEASE_UNREADABLE] {{ app_env_owner }} cannot read {{ __app_example_at }}:' \
+      'let others pass the folders above it (chmod o+x {{ __app_example_dir }}).' >&2
     exit 1
   }
   "$(readlink -f "$(command -v python3)")" -m venv --clear venv
   venv/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements.lock || {
-    echo 'The libraries did not come. If this host does not reach PyPI, name a mirror as index-url in its /etc/pip.conf.' >&2
+    echo '[APP_PIP_INSTALL_FAILED] The libraries did not come. If this host does not reach PyPI, name a mirror as index-url in its /etc/pip.conf.' >&2
     exit 1
   }
   venv/bin/python -m compileall -q app

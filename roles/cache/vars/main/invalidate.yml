@@ -6,10 +6,10 @@ __cache_invalidate_primaries: >-
      | map(attribute='__cache_invalidated') | selectattr('role', 'defined') | selectattr('role', 'equalto', 'primary') | list }}
 __cache_invalidate_without: "{{ __cache_invalidate_primaries | map(attribute='slots') | cistern.core.cache_slots_without }}"
 __cache_invalidate_none: >-
-  No instance that answers is primary{{ ' of ' ~ __cache_invalidate_without if __cache_invalidate_primaries else '' }}, so
+  [CACHE_NO_PRIMARY] No instance that answers is primary{{ ' of ' ~ __cache_invalidate_without if __cache_invalidate_primaries else '' }}, so
   {{ 'no key of these' if __cache_invalidate_primaries else 'nothing' }} was dropped. Who is primary says playbooks/doctor.yml; run this again then.
 __cache_invalidate_left: >-
   {{ __cache_invalidate_none if __cache_invalidate_without != ''
-     else 'Slots moved between the nodes meanwhile, and keys in them may have stayed; run this again.'
+     else '[CACHE_SLOTS_MOVED] Slots moved between the nodes meanwhile, and keys in them may have stayed; run this again.'
      if __cache_invalidate_primaries | selectattr('moved') | list != []
      else '' }}

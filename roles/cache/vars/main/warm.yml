@@ -97,5 +97,5 @@ __cache_warm_slots: >-
      | map(attribute='__cache_warmed') | rejectattr('skipped', 'defined') | map(attribute='slots', default=['0-16383']) | list }}
 __cache_warm_without: "{{ __cache_warm_slots | cistern.core.cache_slots_without }}"
 __cache_warm_left: >-
-  No instance that answers is primary{{ ' of ' ~ __cache_warm_without if __cache_warm_slots | flatten else '' }}, so
+  [CACHE_NO_PRIMARY] No instance that answers is primary{{ ' of ' ~ __cache_warm_without if __cache_warm_slots | flatten else '' }}, so
   {{ 'no key of these' if __cache_warm_slots | flatten else 'nothing' }} was filled. Run this again when there is one.
