@@ -15,7 +15,9 @@
       ansible.builtin.assert:
         that: >-
           groups.app | default([]) | difference(ansible_play_hosts_all) == [] and groups.citus | default([]) | intersect(ansible_play_hosts_all) != []
-        fail_msg: "--limit: a password changes on all nodes, and for each host of the group app; leave it out. No host was touched."
+        fail_msg: >-
+          [CITUS_ROTATION_LIMIT_PARTIAL]
+          --limit: a password changes on all nodes, and for each host of the group app; leave it out. No host was touched.
         quiet: true
       run_once: true
       tags: [always]

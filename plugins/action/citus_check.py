@@ -66,8 +66,8 @@ class ActionModule(InventoryCheck):
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
             database = node.get("citus_database", citus_schema.options())
             yield (
-                f"{node.name} is being restored, and lets no client in; end that first: playbooks/citus_restore.yml"
-                f" -e citus_restore={database} -e citus_restore_to=latest"
+                f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored, and lets no client in; end that first: "
+                f"playbooks/citus_restore.yml -e citus_restore={database} -e citus_restore_to=latest"
             )
 
     def _version(self, node, options):
@@ -77,8 +77,9 @@ class ActionModule(InventoryCheck):
         if other:
             version = node.get("citus_version", options)
             yield (
-                f"{label_of(node, 'citus_version')}: is {version}, and {node.name} has {other}; "
-                "playbooks/citus_upgrade.yml brings all nodes to another version, or write the one that is there"
+                f"[CITUS_UPGRADE_REQUIRED] {label_of(node, 'citus_version')}: is {version}, and {node.name} has "
+                f"{other}; playbooks/citus_upgrade.yml brings all nodes to another version, "
+                "or write the one that is there"
             )
 
     def _certificate_due(self, name):

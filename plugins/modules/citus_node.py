@@ -23,6 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan impo
     plan,
     shown,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
@@ -132,7 +133,7 @@ def wait_for_sync(connection, seconds=60):
     until = time.monotonic() + seconds
     while late := [name for name, node in citus_cluster.nodes(connection).items() if _lags(node)]:
         if time.monotonic() > until:
-            raise Failed(f"{', '.join(late)} has not got the metadata within {seconds} s")
+            raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] {', '.join(late)} has not got the metadata within {seconds} s")
         time.sleep(0.2)
 
 
@@ -169,7 +170,8 @@ def take(module, connection, want: Want):
                 if step["do"] in ("drain", "move", "wait"):
                     put_back(connection, want)
                     undone = " The moves were ended; what has moved stays, and the next run goes on from there."
-                module.fail_json(msg=f"To {text}: {citus_sql.sentence(error)}.{undone}", changed=True, **result)
+                problem = with_context(f"To {text_of(text)}", citus_sql.coded_message(error))
+                module.fail_json(msg=f"{problem}.{undone}", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
     settled(module, plan(want, observe(connection, want)), lambda step: describe(step, hosts), result)
@@ -182,7 +184,10 @@ def prove(module, connection, want: Want, result):
         return
     closed = citus_health.refused(connection, names(want))
     if closed:
-        text = f"The change is made, and a connection that the cluster lives on is refused: {'; '.join(closed)}."
+        text = (
+            "[CITUS_NODE_CONNECTION_REFUSED] The change is made, "
+            f"and a connection that the cluster lives on is refused: {'; '.join(closed)}."
+        )
         module.fail_json(msg=f"{text} The log of the second says why.", changed=bool(result["steps"]), **result)
 
 
@@ -201,14 +206,14 @@ def main():
             prove(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=f"No cluster: {error}.", steps=[])
+            module.fail_json(msg=with_context("No cluster", f"{error}."), steps=[])
         have = fresh(want)
         result = {"steps": [describe(step, names(want)) for step in plan(want, have)], "diff": diff(want, have)}
-        result["notes"] = [f"everything is new: {error}"]
+        result["notes"] = [f"[CITUS_NOT_PROVISIONED] everything is new: {text_of(error)}"]
     except Refused as error:
         module.fail_json(msg=refusal(error), steps=[])
     except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.sentence(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.coded_message(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -123,7 +123,7 @@ def main():
     try:
         {"observe": observe, "alone": give, "beside": give, "wait": wait}[module.params["phase"]](module)
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.sentence(error)}.")
+        module.fail_json(msg=f"{citus_sql.coded_message(error)}.")
 
 
 if __name__ == "__main__":

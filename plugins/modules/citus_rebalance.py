@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import describe, evenness, names, plan
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 DOCUMENTATION = r"""
@@ -109,8 +110,8 @@ def take(module, connection, want: Want):
                 moving = apply(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 citus_moves.stop(connection)
-                text = f"To {describe(step, hosts)}: {citus_sql.sentence(error)}. The moves were ended."
-                module.fail_json(msg=text, changed=True, **result)
+                problem = with_context(f"To {text_of(describe(step, hosts))}", citus_sql.coded_message(error))
+                module.fail_json(msg=f"{problem}. The moves were ended.", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
     return result
@@ -125,7 +126,7 @@ def main():
     except Refused as error:
         module.fail_json(msg=refusal(error), steps=[])
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.sentence(error)}.", steps=[])
+        module.fail_json(msg=f"{citus_sql.coded_message(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import observe
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import describe, notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
@@ -87,13 +88,17 @@ def main():
                 settled(module, plan(want, have), describe, {"steps": done})
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=f"No cluster: {error}.", steps=[])
-        module.exit_json(changed=False, steps=[], notes=[f"no table is there yet: {error}"])
+            module.fail_json(msg=with_context("No cluster", f"{error}."), steps=[])
+        module.exit_json(
+            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no table is there yet: {text_of(error)}"]
+        )
     except Refused as error:
         module.fail_json(msg=refusal(error), steps=done)
     except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        where = f"To {done[-1]}: " if done else ""
-        module.fail_json(msg=f"{where}{citus_sql.sentence(error)}.", steps=done, changed=bool(done))
+        problem = f"{citus_sql.coded_message(error)}."
+        if done:
+            problem = with_context(f"To {text_of(done[-1])}", problem)
+        module.fail_json(msg=problem, steps=done, changed=bool(done))
     module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes(want, have))
 
 

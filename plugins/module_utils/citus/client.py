@@ -5,6 +5,8 @@ import os
 import pwd
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+
 try:
     import psycopg2
     import psycopg2.extras
@@ -32,14 +34,14 @@ def acting_as(name):
     try:
         number = pwd.getpwnam(name).pw_uid
     except KeyError:
-        raise Absent(f"there is no user {name} on this machine") from None
+        raise Absent(f"[CITUS_OS_USER_MISSING] there is no user {name} on this machine") from None
     if number == before:
         yield
         return
     try:
         os.seteuid(number)
     except PermissionError:
-        raise RuntimeError(f"this has to run as root or as {name} (become: true)") from None
+        raise RuntimeError(f"[CITUS_BECOME_REQUIRED] this has to run as root or as {name} (become: true)") from None
     try:
         yield
     finally:
@@ -62,10 +64,10 @@ def short(name):
 def connect(params):
     """Return a connection that commits each statement; `params` are those of options.CONNECTION."""
     if psycopg2 is None:
-        raise Absent("python3-psycopg2 is not installed")
+        raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")
     socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
     if not os.path.exists(socket):
-        raise Absent(f"no server listens on port {params['port']}: there is no {socket}")
+        raise Absent(f"[CITUS_SERVER_NOT_RUNNING] no server listens on port {params['port']}: there is no {socket}")
     try:
         with acting_as(params["user"]):
             connection = psycopg2.connect(
@@ -81,7 +83,7 @@ def connect(params):
     except Error as error:
         text = sentence(error)
         if f'database "{params["database"]}" does not exist' in text:
-            raise Absent(text) from error
+            raise Absent(f"[CITUS_DATABASE_MISSING] {text}") from error
         raise
     connection.autocommit = True
     return connection
@@ -140,8 +142,15 @@ def take_lock(connection, seconds=60):
                 f" WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint",
             )
             queries = "; ".join(f"process {each['pid']}, for {each['since']}: {each['query']}" for each in other)
-            raise Busy(f"another run is still at work ({queries}); run again when it is over")
+            raise Busy(f"[CITUS_RUN_IN_PROGRESS] another run is still at work ({queries}); run again when it is over")
         time.sleep(1)
+
+
+def coded_message(error):
+    """Return an exception as one line that starts with a code."""
+    return with_default(
+        "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", sentence(error)
+    )
 
 
 def sentence(error):

@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.contract import
     Server,
     Shards,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 
 # Asked at each node over the connections that Citus itself uses: address, password and certificate are proven with it.
 _QUESTION = """SELECT pg_catalog.json_build_object(
@@ -30,8 +31,10 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 def refusal(error):
     """Return the reasons as a person may read them."""
     if len(error.args) == 1:
-        return f"Nothing was changed: {error}."
-    return "\n".join(["Nothing was changed, for these reasons:", *[f"- {text}." for text in error.args]])
+        return with_context("Nothing was changed", f"{error}.")
+    return "\n".join(
+        ["[CITUS_CHANGE_REFUSED] Nothing was changed, for these reasons:", *[f"- {text}." for text in error.args]]
+    )
 
 
 def endpoint_of(node: Node) -> str:
@@ -49,7 +52,9 @@ def identity(connection) -> Server:
     """Return what this server is; raise Absent where the database has no Citus."""
     version = citus_sql.value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     if version is None:
-        raise citus_sql.Absent("the database has no extension citus: CREATE EXTENSION citus, on every node")
+        raise citus_sql.Absent(
+            "[CITUS_EXTENSION_MISSING] the database has no extension citus: CREATE EXTENSION citus, on every node"
+        )
     return {
         "extension": version,
         "group": citus_sql.value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group"),
@@ -212,22 +217,22 @@ def unmovable(have: Cluster, mode, hosts) -> list[str]:
     problems = []
     if not have["local"]["ok"]:
         problems.append(
-            f"this server does not reach itself as {have['local']['name']} ({have['local']['message']}), which shard "
-            "moves need: set citus.local_hostname to its own address"
+            f"[CITUS_LOCAL_HOSTNAME_UNREACHABLE] this server does not reach itself as {have['local']['name']} "
+            f"({have['local']['message']}), which shard moves need: set citus.local_hostname to its own address"
         )
     if mode == "block_writes":
         return problems
     for endpoint, answer in have["answers"].items():
         if answer["ok"] and answer["wal_level"] != "logical":
             problems.append(
-                f"{hosts.get(endpoint, endpoint)} has wal_level {answer['wal_level']}: set it to logical, which needs "
-                "a restart, or take shard_transfer_mode block_writes"
+                f"[CITUS_WAL_LEVEL_NOT_LOGICAL] {hosts.get(endpoint, endpoint)} has wal_level {answer['wal_level']}: "
+                "set it to logical, which needs a restart, or take shard_transfer_mode block_writes"
             )
     if have["bare"] and mode == "auto":
         several = len(have["bare"]) > 1
         problems.append(
-            f"{', '.join(have['bare'])} {'have' if several else 'has'} no primary key and no replica identity, so the "
-            "rows cannot be told apart while shards move: give "
+            f"[CITUS_REPLICA_IDENTITY_MISSING] {', '.join(have['bare'])} {'have' if several else 'has'} no primary key "
+            "and no replica identity, so the rows cannot be told apart while shards move: give "
             f"{'each' if several else 'it'} one (ALTER TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or take "
             "shard_transfer_mode block_writes"
         )

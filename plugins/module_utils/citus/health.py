@@ -10,11 +10,11 @@ def health(have: Cluster, hosts) -> list[str]:
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
-            found.append(f"{name} does not answer the coordinator ({answer['message']})")
+            found.append(f"[CITUS_NODE_UNREACHABLE] {name} does not answer the coordinator ({answer['message']})")
         elif not node["active"]:
-            found.append(f"{name} is inactive: nothing is asked of its shards")
+            found.append(f"[CITUS_NODE_INACTIVE] {name} is inactive: nothing is asked of its shards")
         elif not node["synced"]:
-            found.append(f"{name} has not got the metadata: it takes no queries")
+            found.append(f"[CITUS_METADATA_NOT_SYNCED] {name} has not got the metadata: it takes no queries")
     return found
 
 

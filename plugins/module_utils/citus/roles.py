@@ -94,10 +94,10 @@ def give(connection, roles: list[str], role: str, password: str) -> None:
 def describe(step: Step) -> str:
     """Return a step as the sentence that the operator reads."""
     sentences = {
-        "make": "make the role {role}",
-        "let in": "let {role} log in",
-        "give": "give {role} the password of the inventory",
-        "take": "take the password of {role} away",
+        "make": "[CITUS_ROLE_CREATE] make the role {role}",
+        "let in": "[CITUS_ROLE_ALLOW_LOGIN] let {role} log in",
+        "give": "[CITUS_PASSWORD_SET] give {role} the password of the inventory",
+        "take": "[CITUS_PASSWORD_REMOVE] take the password of {role} away",
     }
     return sentences[step["do"]].format(**step)
 

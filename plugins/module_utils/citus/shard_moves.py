@@ -8,6 +8,7 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
 
@@ -41,7 +42,7 @@ def progress(connection, job, hosts):
     done = sum(task["status"] == "done" for task in tasks)
     troubled = [task for task in tasks if task["message"] and task["status"] != "done" and task["tries"]]
     given_up = [task for task in troubled if task["status"] == "error" or task["tries"] >= TRIES]
-    message = f"{done} of {len(tasks)} shard moves done"
+    message = f"[CITUS_MOVE_PROGRESS] {done} of {len(tasks)} shard moves done"
     if troubled:
         message += f"; failed {troubled[0]['tries']} times: {reason(troubled[0]['message'])}"
     else:
@@ -86,11 +87,11 @@ def wait(connection, job, until, pause, hosts):
         if now["state"] == "finished":
             return None
         if now["failed"]:
-            raise Failed(f"a shard move fails: {now['failed']}")
+            raise Failed(f"[CITUS_MOVE_FAILED] a shard move fails: {now['failed']}")
         if now["state"] in ENDED:
-            raise Failed(f"somebody ended the shard moves (job {job} is {now['state']})")
+            raise Failed(f"[CITUS_MOVE_CANCELLED] somebody ended the shard moves (job {job} is {now['state']})")
         if time.monotonic() >= until:
-            raise Failed(f"the time is over: {now['message']}")
+            raise Failed(f"[CITUS_MOVE_TIMEOUT] the time is over: {text_of(now['message'])}")
         if time.monotonic() >= pause:
             return now
         time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
@@ -105,7 +106,7 @@ def stop(connection, seconds=60):
     until = time.monotonic() + seconds
     while progress(connection, under_way["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
-            raise Failed(f"job {under_way['id']} does not end within {seconds} s")
+            raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {under_way['id']} does not end within {seconds} s")
         time.sleep(0.2)
 
 

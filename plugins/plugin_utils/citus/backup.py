@@ -3,6 +3,7 @@
 import posixpath
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal, unfit_for_backups
@@ -99,14 +100,20 @@ def problems(node, data_dir):
     where = label_of(node, NAME)
     for key in ("repository", "password"):
         if not declared.get(key):
-            yield f"{where}: has no {key}"
+            yield f"[VAR_MISSING_KEY] {where}: has no {key}"
     password = declared.get("password")
     if isinstance(password, str) and 0 < len(password) < SHORTEST_PASSWORD:
-        yield f"{where}: password has {len(password)} characters; write at least {SHORTEST_PASSWORD}"
+        yield (
+            f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters; "
+            f"write at least {SHORTEST_PASSWORD}"
+        )
     if isinstance(password, str) and (re.search(r"[\n\r\0]", password) or password != password.strip()):
-        yield f"{where}: password has a line break, or a blank at one of its ends, which pgBackRest would not read"
+        yield (
+            f"[BACKUP_PASSWORD_INVALID_CHARACTER] {where}: password has a line break, or a blank at one of its ends, "
+            "which pgBackRest would not read"
+        )
     found = [*_repository(declared, data_dir), *_options(declared), *_calendars(declared), *_keep(declared)]
-    yield from (f"{where}: {text}" for text in found)
+    yield from (with_context(where, text) for text in found)
 
 
 def _repository(declared, data_dir):
@@ -115,53 +122,59 @@ def _repository(declared, data_dir):
         return
     kind = repository.get("type", "posix")
     if not isinstance(kind, str) or kind not in TYPES:
-        yield f"repository: type must be {', '.join(TYPES)}, not '{kind}'"
+        yield f"[VAR_INVALID_CHOICE] repository: type must be {', '.join(TYPES)}, not '{kind}'"
         return
     needed, others = TYPES[kind]
     known = (*needed, *others, *ANY)
     for name, value in repository.items():
         if name in COMPUTED:
-            yield f"repository: {name} is computed; {COMPUTED[name]}"
+            yield f"[BACKUP_OPTION_MANAGED] repository: {name} is computed; {COMPUTED[name]}"
         elif str(name).startswith("retention"):
-            yield f"repository: {name} is computed; write keep"
+            yield f"[BACKUP_OPTION_MANAGED] repository: {name} is computed; write keep"
         elif name == "host" or str(name).startswith("host-"):
-            yield f"repository: {name} is not taken; {HOST}"
+            yield f"[BACKUP_REPOSITORY_HOST_UNSUPPORTED] repository: {name} is not taken; {HOST}"
         elif name not in known:
             short = re.sub(r"^repo\d*-", "", str(name))
             meant = f"; write {short}" if short in known else did_you_mean(name, known)
-            yield f"repository: pgBackRest has no repo1-{name} for type {kind}{meant}"
+            yield f"[VAR_UNKNOWN_KEY] repository: pgBackRest has no repo1-{name} for type {kind}{meant}"
         elif not _is_plain(value):
-            yield f"repository: {name} must be a plain value on one line"
+            yield f"[BACKUP_OPTION_VALUE_INVALID] repository: {name} must be a plain value on one line"
         elif name in (*needed, *others) and not isinstance(value, str) and not name.endswith(("-port", "-pays")):
             # a name of digits is another one by now: 0123 is 83
-            yield f"repository: {name} must be text (in quotes)"
+            yield f"[VAR_WRONG_TYPE] repository: {name} must be text (in quotes)"
     lacks = [name for name in needed if not repository.get(name)]
     if lacks:
-        yield f"repository: has no {' and no '.join(lacks)}, which type {kind} needs"
+        yield f"[VAR_MISSING_KEY] repository: has no {' and no '.join(lacks)}, which type {kind} needs"
     path = repository.get("path")
     if path is not None and not re.match("/(?!.*//)", str(path)):
-        yield f"repository: path must begin with /, and have no //, not '{path}'"
+        yield f"[VAR_INVALID_FORMAT] repository: path must begin with /, and have no //, not '{path}'"
     elif path is not None and kind == "posix":
-        yield from (f"repository: {text}" for text in unfit_for_backups(path, data_dir))
+        yield from (with_context("repository", text) for text in unfit_for_backups(path, data_dir))
         if normal(path) in OF_EVERYBODY:
-            yield f"repository: {path} is not for backups alone; write a folder below it, such as /srv/backup"
+            yield (
+                f"[BACKUP_PATH_IS_SYSTEM_DIR] repository: {path} is not for backups alone; write a folder below it, "
+                "such as /srv/backup"
+            )
     if kind == "sftp":
         for key in ("ssh_key", "known_hosts"):
             if not declared.get(key):
-                yield f"{key}: is missing, which type sftp needs: nobody confirms a host at night"
+                yield f"[VAR_MISSING_KEY] {key}: is missing, which type sftp needs: nobody confirms a host at night"
         host, known = str(repository.get("sftp-host", "")), declared.get("known_hosts")
         # a name may be hashed
         if isinstance(known, str) and known and host not in known and "|1|" not in known:
-            yield f"known_hosts: has no line of {host}, and no patterns are taken; write what ssh-keyscan {host} says"
+            yield (
+                f"[BACKUP_HOST_KEY_MISSING] known_hosts: has no line of {host}, and no patterns are taken; "
+                f"write what ssh-keyscan {host} says"
+            )
 
 
 def _options(declared):
     options = declared.get("options")
     for name, value in options.items() if isinstance(options, dict) else ():
         if name not in OPTIONS:
-            yield f"options: {name} is not taken{did_you_mean(name, OPTIONS)}"
+            yield f"[VAR_UNKNOWN_KEY] options: {name} is not taken{did_you_mean(name, OPTIONS)}"
         elif not _is_plain(value):
-            yield f"options: {name} must be a plain value on one line"
+            yield f"[BACKUP_OPTION_VALUE_INVALID] options: {name} must be a plain value on one line"
 
 
 def _is_plain(value):
@@ -172,16 +185,19 @@ def _calendars(declared):
     for key, may_be_empty in CALENDARS.items():
         value = declared.get(key)
         if isinstance(value, str) and not (may_be_empty and value == "") and not is_calendar(value):
-            yield f"{key}: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', not '{value}'"
+            yield (
+                f"[VAR_INVALID_SCHEDULE] {key}: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', "
+                f"not '{value}'"
+            )
 
 
 def _keep(declared):
     keep = declared.get("keep")
     for name, count in keep.items() if isinstance(keep, dict) else ():
         if integer(count, 1) < 1:
-            yield f"keep: {name} is {count}; write how many are kept, at least 1"
+            yield f"[VAR_OUT_OF_RANGE] keep: {name} is {count}; write how many are kept, at least 1"
     if isinstance(keep, dict) and "full" not in keep:
-        yield "keep: has no full; write how many full backups are kept, such as {full: 4}"
+        yield "[VAR_MISSING_KEY] keep: has no full; write how many full backups are kept, such as {full: 4}"
 
 
 def is_local(declared):

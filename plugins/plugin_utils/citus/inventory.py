@@ -7,6 +7,7 @@ import itertools
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate as citus_tables
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, is_loopback, name_key
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
@@ -82,7 +83,7 @@ def _with_hosts(found, everyone):
 def _tables(node):
     tables = node.values.get("citus_tables")
     for text in citus_tables.problems(tables) if isinstance(tables, dict) else ():
-        yield f"{label_of(node, 'citus_tables')}: {text}"
+        yield with_context(label_of(node, "citus_tables"), text)
 
 
 def _issued(node):
@@ -93,9 +94,15 @@ def _issued(node):
     text = issued.certificate(node.authority, node.name)
     name = issued.common_name(text) if text and not wrong else None
     if name == "":
-        yield f"citus_ca_dir: the certificate of {node.name} has no common name; have one issued that has"
+        yield (
+            f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; "
+            "have one issued that has"
+        )
     elif name and name not in _names(node):
-        yield f"citus_certificate_names: lacks {name}, the common name in the certificate of {node.name}; add it"
+        yield (
+            f"[CITUS_CERT_NAME_NOT_LISTED] citus_certificate_names: lacks {name}, "
+            f"the common name in the certificate of {node.name}; add it"
+        )
 
 
 def _names(node):
@@ -118,35 +125,43 @@ def _settings(node, options, known):
         for key, value in values.items() if isinstance(values, dict) else ():
             problem = _setting(key, value, known, version)
             if key in OF_BACKUPS and node.values.get(citus_backup.NAME):
-                problem = f"is computed where {citus_backup.NAME} is declared; take one of them out"
+                problem = (
+                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] is computed where {citus_backup.NAME} is declared; "
+                    "take one of them out"
+                )
             if problem:
-                yield f"{label_of(node, (layer, key), f'{key} in {layer}')}: {problem}"
+                yield with_context(label_of(node, (layer, key), f"{key} in {layer}"), problem)
 
 
 def _setting(key, value, known, version):
     """Return what is wrong with one setting; whether PostgreSQL takes its value is asked of the server itself."""
     if key in COMPUTED:
-        return f"is computed; {COMPUTED[key]}"
+        return f"[CITUS_SETTING_MANAGED] is computed; {COMPUTED[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):
         small = str(key).lower()
-        return f"is not the name of a setting{f'; write {small}' if small != str(key) else ''}"
+        return (
+            "[CITUS_SETTING_NAME_INVALID] is not the name of a "
+            f"setting{f'; write {small}' if small != str(key) else ''}"
+        )
     if key.startswith(("citus.", "columnar.")) and key not in known:
-        return f"is not a setting of Citus{did_you_mean(key, known)}"
+        return f"[CITUS_SETTING_UNKNOWN] is not a setting of Citus{did_you_mean(key, known)}"
     rule = known.get(key, {})
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
         if "since" in rule and _parts(version) < _parts(rule["since"]):
-            return f"needs Citus {rule['since']}, and citus_version is {version}"
+            return f"[CITUS_SETTING_TOO_NEW] needs Citus {rule['since']}, and citus_version is {version}"
         if "until" in rule and _parts(version) >= _parts(rule["until"]):
-            return f"is gone since Citus {rule['until']}, and citus_version is {version}"
+            return f"[CITUS_SETTING_REMOVED] is gone since Citus {rule['until']}, and citus_version is {version}"
     if key == "ssl_ciphers" and isinstance(value, str) and not _are_ciphers(value):
-        return "has no cipher, and the server would not start with it; `openssl ciphers` lists them"
+        return (
+            "[TLS_CIPHERS_UNUSABLE] has no cipher, and the server would not start with it; `openssl ciphers` lists them"
+        )
     if key == "shared_preload_libraries":
         libraries = value if isinstance(value, list) else [part.strip() for part in str(value).split(",")]
         if not libraries or libraries[0] != "citus":
-            return "must begin with citus, which is loaded first; write [citus, ...]"
+            return "[CITUS_PRELOAD_NOT_FIRST] must begin with citus, which is loaded first; write [citus, ...]"
     parts = value if isinstance(value, list) else [value]
     if value is not None and not all(isinstance(part, (str, int, float)) and "\n" not in str(part) for part in parts):
-        return "must be a plain value or a list of them, on one line"
+        return "[CITUS_SETTING_VALUE_INVALID] must be a plain value or a list of them, on one line"
     return None
 
 
@@ -168,16 +183,20 @@ def _parts(version):
 def _topology(nodes, options):
     coordinators = [node.name for node in nodes if node.coordinates]
     if not coordinators:
-        yield "citus_coordinator: the group has no host; put one into it", []
+        yield "[CITUS_COORDINATOR_MISSING] citus_coordinator: the group has no host; put one into it", []
     if len(coordinators) > 1:
-        yield f"citus_coordinator: the group has {len(coordinators)} hosts; a cluster has one coordinator", coordinators
+        yield (
+            f"[CITUS_MULTIPLE_COORDINATORS] citus_coordinator: the group has {len(coordinators)} hosts; "
+            "a cluster has one coordinator",
+            coordinators,
+        )
     for node in nodes:
         if node.coordinates and node.get("citus_node_state", options) == "absent":
             problem = "the coordinator cannot be absent; playbooks/citus_remove.yml takes a whole cluster away"
-            yield f"{label_of(node, 'citus_node_state')}: {problem}", [node.name]
+            yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {label_of(node, 'citus_node_state')}: {problem}", [node.name]
         if len(nodes) > 1 and is_loopback(connectable(node.address())):
             problem = f"{node.address()} reaches no other machine; write the address of the host"
-            yield f"{label_of(node, 'citus_address')}: {problem}", [node.name]
+            yield f"[CITUS_ADDRESS_IS_LOOPBACK] {label_of(node, 'citus_address')}: {problem}", [node.name]
 
 
 def _shared(nodes, options):
@@ -190,7 +209,11 @@ def _shared(nodes, options):
                 values.setdefault(str(value), []).append(node.name)
         if len(values) > 1:
             others = [host for hosts in list(values.values())[1:] for host in hosts]
-            yield f"{name}: differs between the nodes of the cluster; write it once, into group_vars/citus", others
+            yield (
+                f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the nodes of the cluster; write it once, "
+                "into group_vars/citus",
+                others,
+            )
 
 
 def _duplicates(nodes, options):
@@ -199,15 +222,27 @@ def _duplicates(nodes, options):
         together = one.machine == other.machine
         if port == integer(other.get("citus_port", options), 0):
             if name_key(one.address()) == name_key(other.address()):
-                yield f"citus_port: {one.address()} {port} is taken twice; give one of them another", names
+                yield (
+                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: {one.address()} {port} is taken twice; "
+                    "give one of them another",
+                    names,
+                )
             elif together:
                 # they share the folder of sockets, whatever addresses they listen on
-                yield f"citus_port: {port} is taken twice on one machine; give one of them another", names
+                yield (
+                    f"[CITUS_PORT_DUPLICATE] citus_port: {port} is taken twice on one machine; "
+                    "give one of them another",
+                    names,
+                )
         if together and one.get("citus_cluster", options) == other.get("citus_cluster", options):
-            yield "citus_cluster: names two clusters of one machine; give one of them another name", names
+            yield (
+                "[CITUS_CLUSTER_NAME_DUPLICATE] citus_cluster: names two clusters of one machine; "
+                "give one of them another name",
+                names,
+            )
         elif together and normal(one.data_dir(options)) == normal(other.data_dir(options)):
             problem = "two clusters of one machine have the same; give one of them another"
-            yield f"{label_of(other, 'citus_data_dir')}: {problem}", names
+            yield f"[CITUS_DATA_DIR_DUPLICATE] {label_of(other, 'citus_data_dir')}: {problem}", names
 
 
 def _risks(nodes):
@@ -215,14 +250,21 @@ def _risks(nodes):
         for node in nodes:
             others = [each.name for each in nodes if each.machine == node.machine and each is not node]
             if others:
-                yield "two nodes on one machine share its fate, and its memory", [node.name]
+                yield "[CITUS_NODES_SHARE_MACHINE] two nodes on one machine share its fate, and its memory", [node.name]
     if nodes and citus_backup.is_local(nodes[0].values.get(citus_backup.NAME)):
         path = nodes[0].values[citus_backup.NAME]["repository"].get("path")
-        text = f"{citus_backup.NAME}: {path} is on the nodes themselves, unless it is a mount from elsewhere: "
+        text = (
+            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is on the nodes themselves, "
+            "unless it is a mount from elsewhere: "
+        )
         if path:
             yield text + "what takes a machine takes its backups along", []
     for folder in {node.authority for node in nodes}:
         unused = issued.unused(folder, [node.name for node in nodes], "citus")
         yield from ((text, []) for text in [*certificates.risks(folder, "citus_ca_dir"), *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
-        yield "citus_clients: is empty, so no application reaches the database; write the networks it connects from", []
+        yield (
+            "[CITUS_CLIENTS_EMPTY] citus_clients: is empty, so no application reaches the database; "
+            "write the networks it connects from",
+            [],
+        )

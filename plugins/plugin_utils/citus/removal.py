@@ -19,8 +19,11 @@ def problems(nodes, options, target):
         f"write one of {', '.join(node.name for node in nodes if not node.coordinates)}, or {database} for all of it"
     )
     if not target:
-        yield f"citus_remove: is missing; {choice}"
+        yield f"[VAR_MISSING] citus_remove: is missing; {choice}"
     elif target in [node.name for node in nodes]:
-        yield f"citus_remove: {target} is the coordinator, which does not leave alone; {choice}"
+        yield (
+            f"[CITUS_COORDINATOR_NOT_REMOVABLE] citus_remove: {target} is the coordinator, which does not leave alone; "
+            f"{choice}"
+        )
     else:
-        yield f"citus_remove: {target} is no node of the cluster; {choice}"
+        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] citus_remove: {target} is no node of the cluster; {choice}"

@@ -3,6 +3,7 @@
 import ipaddress
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names, integer, label_of
 
@@ -50,23 +51,25 @@ def _texts(node):
     for name, pattern, problem in PATTERNS:
         value = node.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"{label_of(node, name)}: must be {problem}, not '{value}'"
+            yield f"[VAR_INVALID_FORMAT] {label_of(node, name)}: must be {problem}, not '{value}'"
     if node.values.get("citus_cluster") == "main":
         label = label_of(node, "citus_cluster")
-        yield f"{label}: main is the package's own cluster, which is left alone; write another name"
+        yield (
+            f"[CITUS_NAME_RESERVED] {label}: main is the package's own cluster, which is left alone; write another name"
+        )
     for name, taken in TAKEN.items():
         value = node.values.get(name)
         if value in taken or (name == "citus_role" and str(value).startswith("pg_")):
-            yield f"{label_of(node, name)}: {value} is the server's own; write another name"
+            yield f"[CITUS_NAME_RESERVED] {label_of(node, name)}: {value} is the server's own; write another name"
 
 
 def _numbers(node):
     for name, low, high in RANGES:
         number = integer(node.values.get(name), low)
         if not low <= number <= high:
-            yield f"{label_of(node, name)}: must be from {low} to {high}, not {number}"
+            yield f"[VAR_OUT_OF_RANGE] {label_of(node, name)}: must be from {low} to {high}, not {number}"
     if node.values.get("citus_bind") == []:
-        yield f"{label_of(node, 'citus_bind')}: is empty; write at least one address"
+        yield f"[VAR_EMPTY] {label_of(node, 'citus_bind')}: is empty; write at least one address"
 
 
 def _clients(node):
@@ -74,7 +77,7 @@ def _clients(node):
     for network in networks if isinstance(networks, list) else ():
         problem = _network(network)
         if problem:
-            yield f"{label_of(node, 'citus_clients')}: {problem}"
+            yield with_context(label_of(node, "citus_clients"), problem)
 
 
 def _network(text):
@@ -85,7 +88,7 @@ def _network(text):
         near = None
     if near and "/" in text and near.network_address == ipaddress.ip_interface(text).ip:
         return None
-    return f"{text!r} is no network; write {near or 'one such as 192.0.2.0/24'}"
+    return f"[VAR_INVALID_NETWORK] {text!r} is no network; write {near or 'one such as 192.0.2.0/24'}"
 
 
 def _rules(node):
@@ -93,28 +96,33 @@ def _rules(node):
     rules = node.values.get("citus_hba")
     for rule in rules if isinstance(rules, list) else ():
         for problem in _rule(rule) if isinstance(rule, dict) else ():
-            yield f"{label_of(node, 'citus_hba')}: {problem}"
+            yield with_context(label_of(node, "citus_hba"), problem)
 
 
 def _rule(rule):
     kind, address = rule.get("type", "hostssl"), rule.get("address")
     if kind == "local" and address is not None:
-        yield "a local connection has no address; take it out, or write type: hostssl"
+        yield "[CITUS_HBA_LOCAL_WITH_ADDRESS] a local connection has no address; take it out, or write type: hostssl"
     if kind != "local" and address is None and "user" in rule:
-        yield f"the rule of {rule['user']} has no address; write the network it connects from"
+        yield (
+            f"[CITUS_HBA_ADDRESS_MISSING] the rule of {rule['user']} has no address; write the network it connects from"
+        )
     if kind != "local" and isinstance(address, str) and not re.fullmatch(HOST, address) and _network(address):
-        yield f"address: {_network(address)}"
+        yield with_context("address", _network(address))
     if kind != "local" and rule.get("method") == "peer":
-        yield "the method peer is for a local connection alone; write type: local, or another method"
+        yield (
+            "[CITUS_HBA_PEER_NOT_LOCAL] the method peer is for a local connection alone; write type: local, "
+            "or another method"
+        )
     if kind != "hostssl" and rule.get("method") == "cert":
-        yield "the method cert needs TLS; write type: hostssl"
+        yield "[CITUS_HBA_CERT_WITHOUT_TLS] the method cert needs TLS; write type: hostssl"
     for key in ("database", "user"):
         if not re.fullmatch(NAMES, str(rule.get(key, "all"))):
             how = "write them with commas between, without blanks, quotes, # and @"
-            yield f"{key}: {rule[key]!r} is no list of names; {how}"
+            yield f"[CITUS_HBA_NAMES_INVALID] {key}: {rule[key]!r} is no list of names; {how}"
     options = str(rule.get("options", ""))
     if "\n" in options or options.count('"') % 2:
-        yield "options: must stand on one line, and each quote needs its end"
+        yield "[CITUS_HBA_OPTIONS_INVALID] options: must stand on one line, and each quote needs its end"
 
 
 def _repositories(node, options):
@@ -126,7 +134,7 @@ def _repositories(node, options):
             missing = [key for key in REPOSITORY if not repository.get(key)]
             if missing:
                 where = "" if of_citus else " where postgresql_package_source is repository"
-                yield f"{label_of(node, variable)}: needs {', '.join(missing)}{where}"
+                yield f"[VAR_MISSING_KEY] {label_of(node, variable)}: needs {', '.join(missing)}{where}"
 
 
 def _versions(node, options):
@@ -138,4 +146,7 @@ def _versions(node, options):
         others = [series for series in ("12.1", "13.2", "14.0") if postgresql in citus_schema.takes(series)]
         or_else = f", or citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} takes PostgreSQL {', '.join(takes)} and not {postgresql}"
-        yield f"{label_of(node, 'postgresql_version')}: {problem}; write one of these{or_else}"
+        yield (
+            f"[CITUS_POSTGRESQL_UNSUPPORTED] {label_of(node, 'postgresql_version')}: {problem}; "
+            f"write one of these{or_else}"
+        )

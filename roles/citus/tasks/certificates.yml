@@ -6,6 +6,7 @@
   ansible.builtin.assert:
     that: not __citus_ca_is_lost
     fail_msg: >-
+      [TLS_CA_LOST]
       citus_ca_dir: {{ citus_ca_dir }} on the controller lacks the CA of which nodes have certificates. Bring its folder back, or the
       ca.crt that they have in {{ __citus_tls_folder }}, and move to another CA as docs/citus.md says. Nothing was changed.
     quiet: true

@@ -13,7 +13,7 @@
 
 - name: Database | Report what will be made where there is no server yet
   ansible.builtin.debug:
-    msg: "make what is missing of the database {{ citus_database }}, its extension citus, and who reads its statistics"
+    msg: "[CITUS_DATABASE_CREATE] make what is missing of the database {{ citus_database }}, its extension citus, and who reads its statistics"
   changed_when: true
   when: __citus_database_differs and ansible_check_mode and __citus_state == 'present'
 

@@ -4,7 +4,7 @@
 - name: Rotate | Require the database, which confirms whose password changes
   ansible.builtin.assert:
     that: citus_rotate | default('') == citus_database
-    fail_msg: "citus_rotate: write the database of the cluster, {{ citus_database }}. No host was touched."
+    fail_msg: "[CITUS_TARGET_REQUIRED] citus_rotate: write the database of the cluster, {{ citus_database }}. No host was touched."
     quiet: true
   run_once: true
   tags: [always]
@@ -47,6 +47,7 @@
   ansible.builtin.assert:
     that: __citus_rotated is defined
     fail_msg: >-
+      [CITUS_ROTATION_TAGS_PARTIAL]
       --tags: leaves out the nodes, which have to take the new password before the applications get it; leave it out. No password was changed.
     quiet: true
   run_once: true

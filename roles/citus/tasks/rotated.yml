@@ -6,6 +6,7 @@
   ansible.builtin.assert:
     that: __citus_rotation_applications.missing == []
     fail_msg: >-
+      [CITUS_ROTATION_APP_NOT_UPDATED]
       {{ __citus_rotation_applications.missing | join(', ') }}: may have the old password, so the nodes go on accepting it.
       Run the same command again when all of them can be reached, or take out of the group app what is gone.
     quiet: true
@@ -15,7 +16,7 @@
 - name: Rotate | Report for how long the old password is accepted
   ansible.builtin.debug:
     msg: >-
-      The old password is accepted for {{ __citus_rotation_seconds }} s more,
+      [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_seconds }} s more,
       {{ 'as citus_rotate_seconds says' if __citus_rotation_is_timed else 'since not every application was restarted by app_env_restart' }}.
   run_once: true
   when: not __citus_rotation_restarted
@@ -39,6 +40,7 @@
 - name: Rotate | Report who is still connected
   ansible.builtin.debug:
     msg: >-
+      [CITUS_ROTATION_OLD_CONNECTIONS]
       {{ inventory_hostname }}: {{ __citus_rotation.left | length }} connections were made with the old password, and go on until they end;
       their clients are refused then, unless they have the new one: {{ __citus_rotation.left[:5] | join(', ') }}
   when: __citus_rotation.left | default([]) != []

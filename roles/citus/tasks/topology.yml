@@ -13,6 +13,7 @@
   ansible.builtin.assert:
     that: __citus_coordinator.host in ansible_play_hosts
     fail_msg: >-
+      [CITUS_COORDINATOR_NOT_IN_PLAY]
       {{ inventory_hostname }} is to leave, and this run does not reach the coordinator {{ __citus_coordinator.host }}, which
       moves its shards away first. Nothing was stopped: run without --limit, or add {{ __citus_coordinator.host }} to it.
     quiet: true

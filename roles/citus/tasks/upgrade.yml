@@ -6,6 +6,7 @@
   ansible.builtin.assert:
     that: citus_upgrade | default('') == citus_database
     fail_msg: >-
+      [CITUS_TARGET_REQUIRED]
       citus_upgrade: write the database of the cluster that is to be upgraded, {{ citus_database }}. No host was touched.
     quiet: true
   run_once: true
@@ -29,6 +30,7 @@
   ansible.builtin.assert:
     that: __citus_downgrades == []
     fail_msg: >-
+      [CITUS_DOWNGRADE_REFUSED]
       {{ inventory_hostname }} has {{ __citus_downgrades | join(', ') }}, which is newer than what the repositories offer: a
       server may not read what a newer one wrote. Nothing was changed.
     quiet: true

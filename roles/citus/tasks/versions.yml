@@ -22,7 +22,7 @@
   ansible.builtin.assert:
     that: __citus_versions.query_result | map(attribute='result') | unique | length == 1
     fail_msg: >-
-      The nodes differ: {{ __citus_versions.query_result | map(attribute='nodename')
+      [CITUS_NODE_VERSION_MISMATCH] The nodes differ: {{ __citus_versions.query_result | map(attribute='nodename')
       | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
-    success_msg: "All nodes have {{ __citus_versions.query_result[0].result }}"
+    success_msg: "[CITUS_NODE_VERSIONS] All nodes have {{ __citus_versions.query_result[0].result }}"
   when: __citus_is_coordinator

@@ -66,16 +66,19 @@ def _empty_and_silent(endpoint, have: Have):
 
 def _refuse_here(want: Want, have: Have):
     if have["group"] != 0:
-        raise Refused(f"this server is a worker (group {have['group']}), and nodes are declared at the coordinator")
+        raise Refused(
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}), "
+            "and nodes are declared at the coordinator"
+        )
     if have["port"] != want["coordinator"]["port"]:
         raise Refused(
-            f"this server listens on port {have['port']} and the coordinator is to be reached at port "
-            f"{want['coordinator']['port']}: one of the two is wrong"
+            f"[CITUS_COORDINATOR_PORT_MISMATCH] this server listens on port {have['port']} and the coordinator is to "
+            f"be reached at port {want['coordinator']['port']}: one of the two is wrong"
         )
     endpoints = [endpoint_of(want["coordinator"]), *[endpoint_of(node) for node in want["nodes"]]]
     twice = sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1})
     if twice:
-        raise Refused(f"two nodes have one address: {', '.join(twice)}")
+        raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have one address: {', '.join(twice)}")
 
 
 def _moves(want: Want, have: Have, steps: list[Step], emptied) -> list[Step]:
@@ -123,16 +126,20 @@ def _silent(want: Want, have: Have, emptied, forgotten):
                 if endpoint in emptied
                 else ""
             )
-            yield f"{host} does not answer ({answer['message']}){lost}", not (new and want["check"])
+            yield (
+                f"[CITUS_NODE_UNREACHABLE] {host} does not answer ({answer['message']}){lost}",
+                not (new and want["check"]),
+            )
         elif answer["extension"] is None:
             yield (
-                f"{host} has no extension citus in this database: CREATE EXTENSION citus there",
+                f"[CITUS_EXTENSION_MISSING] {host} has no extension citus in this database: "
+                "CREATE EXTENSION citus there",
                 not (new and want["check"]),
             )
         elif new and answer["extension"] != have["extension"]:
             yield (
-                f"{host} has Citus {answer['extension']} and the coordinator {have['extension']}: bring both "
-                "to one version",
+                f"[CITUS_NODE_VERSION_MISMATCH] {host} has Citus {answer['extension']} and the coordinator "
+                f"{have['extension']}: bring both to one version",
                 True,
             )
 
@@ -149,7 +156,10 @@ def _no_room(want: Want, have: Have, emptied):
     if not takers:
         leaving = ", ".join(hosts[endpoint] for endpoint in emptied)
         verb = "hold" if len(emptied) > 1 else "holds"
-        return [f"{leaving} {verb} the last shards, and no other node could take them: add one first"]
+        return [
+            f"[CITUS_NO_DRAIN_TARGET] {leaving} {verb} the last shards, and no other node could take them: "
+            "add one first"
+        ]
     held = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*takers, *emptied]]
     total = [each for each in held if each is not None]
     if len(total) < len(held):
@@ -159,8 +169,8 @@ def _no_room(want: Want, have: Have, emptied):
         needs, free = (share - has) * MARGIN, want["free_bytes"].get(endpoint)
         if free is not None and needs > free:
             problems.append(
-                f"{hosts.get(endpoint, endpoint)} has {pg_size(free)} free and would need about {pg_size(needs)} for "
-                f"the shards of {', '.join(hosts[each] for each in emptied)}"
+                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {pg_size(free)} free and would "
+                f"need about {pg_size(needs)} for the shards of {', '.join(hosts[each] for each in emptied)}"
             )
     return problems
 
@@ -177,8 +187,8 @@ def notes(want: Want, have: Have) -> list[str]:
     for endpoint, node in have["nodes"].items():
         if endpoint not in hosts and node["group"] != 0:
             found.append(
-                f"{endpoint} is a node that the inventory lacks, with {have['shards'][endpoint]['count']} shards: add "
-                "its host, as absent if it is to be removed"
+                f"[CITUS_NODE_NOT_IN_INVENTORY] {endpoint} is a node that the inventory lacks, "
+                f"with {have['shards'][endpoint]['count']} shards: add its host, as absent if it is to be removed"
             )
     found += [text for text, _hard in silent]
     idle = [
@@ -187,7 +197,10 @@ def notes(want: Want, have: Have) -> list[str]:
         if node["shards"] and endpoint_of(node) in have["nodes"] and not have["shards"][endpoint_of(node)]["count"]
     ]
     if idle and any(answer["count"] for answer in have["shards"].values()) and not want["rebalance"]:
-        found.append(f"{', '.join(idle)} holds no shards yet: only a rebalance moves those that there are")
+        found.append(
+            f"[CITUS_NODE_HAS_NO_SHARDS] {', '.join(idle)} holds no shards yet: "
+            "only a rebalance moves those that there are"
+        )
     return found
 
 
@@ -195,21 +208,25 @@ def describe(step: Step, hosts) -> str:
     """Return a step as a sentence."""
     host = hosts.get(step.get("endpoint"), step.get("endpoint"))
     if step["do"] == "coordinator":
-        return f"set the coordinator's address to {step['endpoint']}" + (f" (was {step['was']})" if step["was"] else "")
+        return f"[CITUS_COORDINATOR_SET_ADDRESS] set the coordinator's address to {step['endpoint']}" + (
+            f" (was {step['was']})" if step["was"] else ""
+        )
     if step["do"] == "move":
         off = f"move every shard off {', '.join(hosts[each] for each in step['off'])} ({pg_size(step['bytes'])})"
         if not step["off"]:
-            return "rebalance the shards"
-        return off + (" and rebalance the others" if step["rebalance"] else "")
+            return "[CITUS_REBALANCE_START] rebalance the shards"
+        if step["rebalance"]:
+            return f"[CITUS_NODE_DRAIN_AND_REBALANCE] {off} and rebalance the others"
+        return f"[CITUS_NODE_DRAIN] {off}"
     return {
-        "add": f"add {host}",
-        "activate": f"activate {host}",
-        "sync": "wait until every node has the metadata",
-        "take_shards": f"let {host} hold shards again",
-        "drain": f"let {host} get no more shards",
-        "wait": "wait until the shards have moved",
-        "remove": f"remove {host}",
-        "forget": f"remove {host}, which holds no shard and does not answer",
+        "add": f"[CITUS_NODE_ADD] add {host}",
+        "activate": f"[CITUS_NODE_ACTIVATE] activate {host}",
+        "sync": "[CITUS_METADATA_WAIT] wait until every node has the metadata",
+        "take_shards": f"[CITUS_NODE_ALLOW_SHARDS] let {host} hold shards again",
+        "drain": f"[CITUS_NODE_DISALLOW_SHARDS] let {host} get no more shards",
+        "wait": "[CITUS_MOVE_WAIT] wait until the shards have moved",
+        "remove": f"[CITUS_NODE_REMOVE] remove {host}",
+        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shard and does not answer",
     }[step["do"]]
 
 

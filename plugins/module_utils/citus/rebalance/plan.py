@@ -9,14 +9,17 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps, in order. Moves that are under way are waited for first, and then it is planned anew."""
     if have["group"] != 0:
-        raise Refused(f"this server is a worker (group {have['group']}); shards are moved from the coordinator")
+        raise Refused(
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); "
+            "shards are moved from the coordinator"
+        )
     if want["stop"]:
         return [{"do": "stop", "job": have["job"]["id"]}] if have["job"] else []
     if have["job"]:
         return [{"do": "wait"}]
     hosts = names(want)
     silent = [
-        f"{hosts.get(endpoint, endpoint)} does not answer ({answer['message']})"
+        f"[CITUS_NODE_UNREACHABLE] {hosts.get(endpoint, endpoint)} does not answer ({answer['message']})"
         for endpoint, answer in have["answers"].items()
         if not answer["ok"]
     ]
@@ -40,11 +43,14 @@ def describe(step: Step, hosts) -> str:
     """Return a step as a sentence."""
     if step["do"] == "move":
         endpoint, to = (hosts.get(step[end], step[end]) for end in ("from", "to"))
-        return f"move a shard of {', '.join(sorted(step['tables']))} ({pg_size(step['bytes'])}) from {endpoint} to {to}"
+        return (
+            f"[CITUS_SHARD_MOVE] move a shard of {', '.join(sorted(step['tables']))} ({pg_size(step['bytes'])}) from "
+            f"{endpoint} to {to}"
+        )
     return {
-        "start": "start a rebalance",
-        "stop": f"end the shard moves of job {step.get('job')}",
-        "wait": "wait until the shards have moved",
+        "start": "[CITUS_REBALANCE_START] start a rebalance",
+        "stop": f"[CITUS_REBALANCE_STOP] end the shard moves of job {step.get('job')}",
+        "wait": "[CITUS_MOVE_WAIT] wait until the shards have moved",
     }[step["do"]]
 
 
@@ -54,5 +60,7 @@ def evenness(have: Have, hosts) -> list[str]:
     for endpoint, answer in have["shards"].items():
         if answer["count"] or have["nodes"][endpoint]["takes"]:
             size_text = "" if answer["bytes"] is None else f", {pg_size(answer['bytes'])}"
-            found.append(f"{hosts.get(endpoint, endpoint)} holds {answer['count']} shards{size_text}")
+            found.append(
+                f"[CITUS_NODE_SHARD_COUNT] {hosts.get(endpoint, endpoint)} holds {answer['count']} shards{size_text}"
+            )
     return found

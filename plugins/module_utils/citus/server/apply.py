@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, folder, server, unit
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
 
 READY_SECONDS = 60
@@ -57,7 +58,7 @@ def _create(want: Want):
     folders.make(os.path.dirname(want["data_dir"]))
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode:
-        raise RuntimeError(f"pg_createcluster: {(done.stderr or done.stdout).strip()}")
+        raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
     # its unit is made by a generator
     systemd.do("daemon-reload")
 
@@ -71,13 +72,13 @@ def _reload(want: Want, have: Have):
         if wrong:
             _put_back(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
-            raise Unusable(f"pg_hba.conf: {errors}")
+            raise Unusable(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
         before = citus_sql.rows(connection, "SELECT pg_conf_load_time() AS time")[0]["time"]
         citus_sql.rows(connection, "SELECT pg_reload_conf()")
         until = time.monotonic() + 10
         while citus_sql.rows(connection, "SELECT pg_conf_load_time() AS time")[0]["time"] == before:
             if time.monotonic() > until:
-                raise RuntimeError("the server does not read its files again; its log says why")
+                raise RuntimeError("[CITUS_RELOAD_TIMEOUT] the server does not read its files again; its log says why")
             time.sleep(0.05)
 
 
@@ -96,5 +97,7 @@ def _wait_ready(want: Want, have: Have):
                 return
         except (citus_sql.Error, citus_sql.Absent) as error:
             if time.monotonic() > until:
-                raise RuntimeError(f"{want['cluster']} does not answer after {READY_SECONDS} s: {error}") from error
+                raise RuntimeError(
+                    f"[CITUS_START_TIMEOUT] {want['cluster']} does not answer after {READY_SECONDS} s: {text_of(error)}"
+                ) from error
             time.sleep(0.2)

@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder, observe, wrong
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
 
 # What keeps a node from being looked at or changed.
@@ -71,5 +72,5 @@ def drift(params):
 
 def sentence(error, params):
     """Return why a node cannot be looked at or changed, as a sentence."""
-    text = str(error)
-    return f"{text[:1].upper()}{text[1:]}. Its folder is {folder(params)}."
+    code, text = code_of(citus_sql.coded_message(error)), text_of(error)
+    return f"[{code}] {text[:1].upper()}{text[1:]}. Its folder is {folder(params)}."

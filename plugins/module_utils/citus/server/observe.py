@@ -67,7 +67,11 @@ def observe(want: Request) -> Have:
 def wrong(want: Request) -> list[str]:
     """Return what cannot work here: a folder on the way is closed to the server, or a Python has no library."""
     text = folders.closed_to(want["data_dir"], USER)
-    found = [f"citus_data_dir: {text}; let it pass (chmod o+x), or write another path"] if text else []
+    found = (
+        [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; let it pass (chmod o+x), or write another path"]
+        if text
+        else []
+    )
     packages = ["python3-psycopg2", "python3-cryptography"]
     return found + libraries.lacking(["psycopg2", "cryptography"], packages)
 

@@ -19,8 +19,8 @@ def plan(want: Want, have: Have) -> list[Step]:
     running = have["running"]
     if running and running["standby"]:
         raise Refused(
-            f"the server of {want['cluster']} is a standby, which follows another server, and a node is a primary: "
-            "promote it, or take the host out of the inventory"
+            f"[CITUS_SERVER_IS_STANDBY] the server of {want['cluster']} is a standby, which follows another server, "
+            "and a node is a primary: promote it, or take the host out of the inventory"
         )
     steps: list[Step] = [] if have["exists"] else [{"do": "create cluster"}]
     if have["tls"]["why"]:
@@ -65,14 +65,16 @@ def describe(step: Step, want: Want) -> str:
     name = f"{want['version']}/{want['cluster']}"
     why = ", ".join(step["why"]) if isinstance(step.get("why"), list) else step.get("why")
     sentences = {
-        "create cluster": f"create the database cluster {name} in {want['data_dir']}, with checksums",
-        "write": f"write {step.get('path')}",
-        "remove": f"remove {step.get('path')}",
-        "certificate": f"take a certificate of the CA: {why}",
-        "start": f"start {name}",
-        "reload": f"reload {name}",
-        "restart": f"restart {name}: {why}",
-        "report": f"waits for a restart of {name}: {why}",
+        "create cluster": (
+            f"[CITUS_CLUSTER_CREATE] create the database cluster {name} in {want['data_dir']}, with checksums"
+        ),
+        "write": f"[FILE_WRITE] write {step.get('path')}",
+        "remove": f"[FILE_REMOVE] remove {step.get('path')}",
+        "certificate": f"[TLS_INSTALL_CERTIFICATE] take a certificate of the CA: {why}",
+        "start": f"[UNIT_START] start {name}",
+        "reload": f"[CITUS_RELOAD_CONFIG] reload {name}",
+        "restart": f"[UNIT_RESTART] restart {name}: {why}",
+        "report": f"[CITUS_RESTART_PENDING] waits for a restart of {name}: {why}",
     }
     return sentences[step["do"]]
 
@@ -89,5 +91,8 @@ def notes(want: Want, have: Have) -> list[str]:
         elif where and where.endswith("postgresql.auto.conf"):
             how = "ALTER SYSTEM RESET {name}"
         if where not in (None, want["conf"]["path"]):
-            found.append(f"{name} is {known['shown']} by {where}, not by the inventory: {how.format(name=name)}")
+            found.append(
+                f"[CITUS_SETTING_OVERRIDDEN] {name} is {known['shown']} by {where}, not by the inventory: "
+                f"{how.format(name=name)}"
+            )
     return found

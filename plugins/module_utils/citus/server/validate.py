@@ -30,7 +30,7 @@ def meaning(want: Want, names) -> dict[str, str]:
 def _query(command, name):
     done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/")
     if done.returncode:
-        raise Unusable(_reason(done.stderr))
+        raise Unusable(f"[CITUS_CONFIG_REJECTED] {_reason(done.stderr)}")
     return done.stdout.strip()
 
 

@@ -12,7 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 def observe(connection) -> Have:
     have = citus_table_state.observe(connection)
     if have["group"] != 0:
-        raise Refused(f"this server is a worker (group {have['group']}); tables are distributed from the coordinator")
+        raise Refused(
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); "
+            "tables are distributed from the coordinator"
+        )
     return have
 
 

@@ -18,8 +18,8 @@ def problems(pending: dict[str, Table], tables: dict[str, Table], groups: dict[s
     circle = _circle(pending, have)
     if circle and not found:
         found.append(
-            f"the foreign keys of {', '.join(short(name) for name in circle)} lead in a circle: drop one of them, run, "
-            "and add it again"
+            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(short(name) for name in circle)} lead in a circle: "
+            "drop one of them, run, and add it again"
         )
     return found
 
@@ -27,14 +27,18 @@ def problems(pending: dict[str, Table], tables: dict[str, Table], groups: dict[s
 def _columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Group], have: Have):
     has = have["tables"][name]
     if table["column"] not in has["columns"]:
-        yield f"{short(name)} has no column {table['column']}, it has {', '.join(has['columns'])}"
+        yield (
+            f"[CITUS_COLUMN_NOT_FOUND] {short(name)} has no column {table['column']}, "
+            f"it has {', '.join(has['columns'])}"
+        )
         return
     for key in has["unique"]:
         if table["column"] not in key["columns"]:
             kind = "primary key" if key["primary"] else "unique index"
             yield (
-                f"the {kind} {key['name']} of {short(name)} ({', '.join(key['columns'])}) lacks the distribution "
-                f"column: make it ({', '.join([table['column'], *key['columns']])})"
+                f"[CITUS_KEY_LACKS_DISTRIBUTION_COLUMN] the {kind} {key['name']} of {short(name)} "
+                f"({', '.join(key['columns'])}) lacks the distribution column: "
+                f"make it ({', '.join([table['column'], *key['columns']])})"
             )
     for other, group in groups.items():
         beside = have["tables"].get(other)
@@ -46,8 +50,8 @@ def _columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Gro
         kinds = has["columns"][table["column"]], beside["columns"].get(column)
         if kinds[1] and kinds[0] != kinds[1]:
             yield (
-                f"{short(name)} cannot lie with {short(other)}: {table['column']} is {kinds[0]} and {column} is "
-                f"{kinds[1]}; both have to be of one type"
+                f"[CITUS_COLOCATION_TYPE_MISMATCH] {short(name)} cannot lie with {short(other)}: "
+                f"{table['column']} is {kinds[0]} and {column} is {kinds[1]}; both have to be of one type"
             )
             return
 
@@ -70,23 +74,32 @@ def _foreign(key: Key, pending: dict[str, Table], tables: dict[str, Table], grou
         if any(groups[name]["default"] for name in (one, other) if name in groups):
             return
         if one in groups and other in groups and groups[one]["head"] != groups[other]["head"]:
-            yield f"{was}, and the two are not colocated: write colocate_with: {short(other)}, or drop the key"
+            yield (
+                f"[CITUS_FK_NOT_COLOCATED] {was}, and the two are not colocated: write colocate_with: {short(other)}, "
+                "or drop the key"
+            )
         elif not _matches(key, tables, have):
-            yield f"{was} without its distribution column: both distribution columns have to be in the key"
+            yield (
+                f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] {was} without its distribution column: "
+                "both distribution columns have to be in the key"
+            )
     elif kinds[0] == "distributed" and kinds[1] == "local":
-        yield f"{was}, which stays local: make it a reference table, or drop the key"
+        yield f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {was}, which stays local: make it a reference table, or drop the key"
     elif kinds[1] == "distributed":
-        yield f"{was}, and a {kinds[0]} table cannot reference a distributed one: distribute it too, or drop the key"
+        yield (
+            f"[CITUS_FK_TO_DISTRIBUTED] {was}, and a {kinds[0]} table cannot reference a distributed one: "
+            "distribute it too, or drop the key"
+        )
     elif kinds == ("reference", "local"):
-        yield f"{was}, which stays local: make it a reference table too, or drop the key"
+        yield f"[CITUS_FK_REFERENCE_TO_LOCAL] {was}, which stays local: make it a reference table too, or drop the key"
     elif (
         kinds == ("local", "reference")
         and other in pending
         and _graph(other, have) & {name for name, table in pending.items() if table["type"] == "distributed"}
     ):
         yield (
-            f"{was} and stays local, while others of its foreign keys' tables are distributed: drop the key, run, and "
-            "add it again"
+            f"[CITUS_FK_LOCAL_TO_REFERENCE] {was} and stays local, "
+            "while others of its foreign keys' tables are distributed: drop the key, run, and add it again"
         )
 
 
@@ -111,8 +124,8 @@ def _converted(name, have: Have):
     """Citus makes a table one of its own local ones when a foreign key leads from it to a reference table."""
     if have["tables"][name]["managed"] and _graph(name, have) != {name}:
         yield (
-            f"Citus keeps {short(name)} as one of its local tables, for a foreign key: SELECT "
-            f"undistribute_table({as_argument(name, have)}, cascade_via_foreign_keys := true), then run again"
+            f"[CITUS_TABLE_IS_MANAGED_LOCAL] Citus keeps {short(name)} as one of its local tables, for a foreign key: "
+            f"SELECT undistribute_table({as_argument(name, have)}, cascade_via_foreign_keys := true), then run again"
         )
 
 

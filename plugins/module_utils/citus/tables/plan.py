@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables import v
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Step, Table, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import as_argument, literal
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import full
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import nearest
@@ -35,7 +36,7 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 def _tables(want: Want) -> dict[str, Table]:
     """Return {full name: table}, each complete; refuse what is written wrongly, all of it at once."""
-    problems = [f"citus_tables: {text}" for text in validate.problems(want)]
+    problems = [with_context("citus_tables", text) for text in validate.problems(want)]
     if problems:
         raise Refused(*problems)
     usual: Table = {"type": "distributed", "column": None, "colocate_with": None, "shard_count": None}
@@ -53,7 +54,10 @@ def _groups(tables: dict[str, Table], have: Have) -> dict[str, Group]:
         counts = sorted({count for each in members if (count := distributed[each]["shard_count"])})
         if len(counts) > 1:
             found = ", ".join(short(each) for each in members)
-            raise Refused(f"citus_tables: {found} lie together and have one shard_count, which is one of {counts}")
+            raise Refused(
+                f"[CITUS_SHARD_COUNT_CONFLICT] citus_tables: {found} lie together and have one shard_count, "
+                f"which is one of {counts}"
+            )
         default = head in distributed and (distributed[head]["colocate_with"] or DEFAULT) == DEFAULT
         groups[name] = {"head": head, "default": default, "shards": counts[0] if counts else None}
     return groups
@@ -68,9 +72,14 @@ def _head(name, distributed, tables: dict[str, Table], have: Have):
             return seen[-1]
         where = f"citus_tables.{short(seen[-1])}.colocate_with"
         if full(to) in tables and full(to) not in distributed:
-            raise Refused(f"{where} is {to}, a {tables[full(to)]['type']} table: only distributed ones lie together")
+            raise Refused(
+                f"[CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED] {where} is {to}, a {tables[full(to)]['type']} table: "
+                "only distributed ones lie together"
+            )
         if full(to) in seen:
-            raise Refused(f"{where} leads in a circle of {', '.join(short(each) for each in seen)}")
+            raise Refused(
+                f"[CITUS_COLOCATION_CYCLE] {where} leads in a circle of {', '.join(short(each) for each in seen)}"
+            )
         if full(to) not in distributed:
             return full(to) if _distributed(full(to), have) else to
         seen.append(full(to))
@@ -79,7 +88,10 @@ def _head(name, distributed, tables: dict[str, Table], have: Have):
 def _refuse_typo(head, members, distributed):
     near = nearest(head, [short(name) for name in distributed if name not in members], 0.8)
     if len(members) == 1 and near and head not in distributed:
-        raise Refused(f"citus_tables.{short(members[0])}.colocate_with is {head}, which is no table; is it {near}?")
+        raise Refused(
+            f"[CITUS_COLOCATION_TARGET_UNKNOWN] citus_tables.{short(members[0])}.colocate_with is {head}, "
+            f"which is no table; is it {near}?"
+        )
 
 
 def _first(head, groups: dict[str, Group], have: Have):
@@ -96,10 +108,13 @@ def _differences(name, table: Table, groups: dict[str, Group], have: Have):
     """Yield how a table that Citus knows differs from the inventory, and what changes it."""
     has = have["tables"][name]
     if has["partition_of"]:
-        yield f"{short(name)} is a partition of {short(has['partition_of'])}, which is to be declared instead"
+        yield (
+            f"[CITUS_TABLE_IS_PARTITION] {short(name)} is a partition of {short(has['partition_of'])}, "
+            "which is to be declared instead"
+        )
         return
     if has["kind"] == "other":
-        yield f"{short(name)} is no table, and only tables can be distributed"
+        yield f"[CITUS_RELATION_NOT_TABLE] {short(name)} is no table, and only tables can be distributed"
         return
     if has["type"] == "local":
         return
@@ -107,27 +122,27 @@ def _differences(name, table: Table, groups: dict[str, Group], have: Have):
         again = "" if table["type"] == "local" else ", then run again"
         kind = {"distributed": f"distributed by {has['column']}"}.get(has["type"], f"a {has['type']} table")
         undo = f"SELECT undistribute_table({as_argument(name, have)})"
-        yield f"{short(name)} is {kind} and should be {table['type']}: {undo}{again}"
+        yield f"[CITUS_TABLE_TYPE_MISMATCH] {short(name)} is {kind} and should be {table['type']}: {undo}{again}"
         return
     if table["type"] != "distributed":
         return
     if has["column"] != table["column"]:
         yield (
-            f"{short(name)} is distributed by {has['column']} and should be by {table['column']}: "
-            f"SELECT alter_distributed_table({as_argument(name, have)}, "
+            f"[CITUS_DISTRIBUTION_COLUMN_MISMATCH] {short(name)} is distributed by {has['column']} and should be by "
+            f"{table['column']}: SELECT alter_distributed_table({as_argument(name, have)}, "
             f"distribution_column := {literal(table['column'])})"
         )
     group = groups[name]
     first = _first(group["head"], groups, have)
     if name == first and group["shards"] and has["shards"] != group["shards"]:
         yield (
-            f"{short(name)} has {has['shards']} shards and should have {group['shards']}: SELECT "
-            f"alter_distributed_table({as_argument(name, have)}, shard_count := {group['shards']}, "
+            f"[CITUS_SHARD_COUNT_MISMATCH] {short(name)} has {has['shards']} shards and should have {group['shards']}: "
+            f"SELECT alter_distributed_table({as_argument(name, have)}, shard_count := {group['shards']}, "
             "cascade_to_colocated := true)"
         )
     if name != first and have["tables"][first]["colocation"] != has["colocation"]:
         yield (
-            f"{short(name)} is not colocated with {short(first)}: "
+            f"[CITUS_TABLE_NOT_COLOCATED] {short(name)} is not colocated with {short(first)}: "
             f"SELECT alter_distributed_table({as_argument(name, have)}, colocate_with := {as_argument(first, have)})"
         )
     elif name == first and not group["default"]:
@@ -141,7 +156,7 @@ def _mixed(name, groups: dict[str, Group], have: Have):
         same = other and have["tables"][other]["colocation"] == have["tables"][name]["colocation"]
         if same and head != groups[name]["head"] and other > name:
             yield (
-                f"{short(other)} is colocated with {short(name)} and should not be: "
+                f"[CITUS_COLOCATION_UNWANTED] {short(other)} is colocated with {short(name)} and should not be: "
                 f"SELECT alter_distributed_table({as_argument(other, have)}, colocate_with := 'none')"
             )
 
@@ -171,8 +186,8 @@ def _steps(pending: dict[str, Table], groups: dict[str, Group], have: Have) -> t
 def describe(step: Step) -> str:
     """Return a step as a sentence."""
     if step["do"] == "reference":
-        return f"make {short(step['table'])} a reference table"
-    text = f"distribute {short(step['table'])} by {step['column']}"
+        return f"[CITUS_TABLE_MAKE_REFERENCE] make {short(step['table'])} a reference table"
+    text = f"[CITUS_TABLE_DISTRIBUTE] distribute {short(step['table'])} by {step['column']}"
     text += f", together with {short(step['beside'])}" if step["beside"] else ""
     return text + (f", in {step['shards']} shards" if step["shards"] else "")
 
@@ -185,7 +200,9 @@ def notes(want: Want, have: Have) -> list[str]:
     found = []
     lacking = [short(name) for name in tables if name not in have["tables"]]
     if lacking:
-        found.append(f"not there yet: {', '.join(lacking)}; run again when the application has made them")
+        found.append(
+            f"[CITUS_TABLE_MISSING] not there yet: {', '.join(lacking)}; run again when the application has made them"
+        )
     for name, table in tables.items():
         has = have["tables"].get(name)
         if not has or table["type"] == "local":
@@ -194,14 +211,17 @@ def notes(want: Want, have: Have) -> list[str]:
             (full_ones if has["type"] == "local" else left).append((name, f"{short(name)} ({pg_size(has['bytes'])})"))
         if not has["identified"]:
             found.append(
-                f"{short(name)} has no primary key and no replica identity, without which its shards cannot move: "
-                f"ALTER TABLE {has['quoted']} REPLICA IDENTITY FULL"
+                f"[CITUS_REPLICA_IDENTITY_MISSING] {short(name)} has no primary key and no replica identity, "
+                f"without which its shards cannot move: ALTER TABLE {has['quoted']} REPLICA IDENTITY FULL"
             )
     if full_ones:
-        found.append(f"writes wait while the rows of these are copied: {', '.join(text for _name, text in full_ones)}")
+        found.append(
+            "[CITUS_DISTRIBUTION_BLOCKS_WRITES] writes wait while the rows of these are copied: "
+            f"{', '.join(text for _name, text in full_ones)}"
+        )
     if left:
         found.append(
-            f"on this disk are rows from before these were distributed, which nobody sees: "
+            f"[CITUS_LEFTOVER_LOCAL_ROWS] on this disk are rows from before these were distributed, which nobody sees: "
             f"{', '.join(text for _name, text in left)}; to delete them: "
             + "; ".join(
                 f"SELECT truncate_local_data_after_distributing_table({as_argument(name, have)})"

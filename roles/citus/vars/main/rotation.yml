@@ -15,13 +15,17 @@ __citus_rotation_warmed: >-
   {{ groups.redis | default([]) | map('extract', hostvars) | selectattr('cache_warm_database.user', 'defined')
      | selectattr('cache_warm_database.user', 'in', __citus_roles) | map(attribute='inventory_hostname') | list }}
 __citus_rotation_error: >-
-  {{ '--limit: a password changes on all nodes; leave it out' if __citus_rotation_hosts | difference(ansible_play_hosts_all) != []
-     else 'citus_rotate: there is no role ' ~ citus_role ~ ' yet; run playbooks/citus.yml' if __citus_application == {}
-     else 'citus_rotate: ' ~ citus_database ~ ' has this citus_password already, and no other one; write a new one into the vault of the'
+  {{ '[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a password changes on all nodes; leave it out'
+          if __citus_rotation_hosts | difference(ansible_play_hosts_all) != []
+     else '[CITUS_ROLE_MISSING] citus_rotate: there is no role ' ~ citus_role ~ ' yet; run playbooks/citus.yml' if __citus_application == {}
+     else '[CITUS_PASSWORD_UNCHANGED] citus_rotate: ' ~ citus_database
+          ~ ' has this citus_password already, and no other one; write a new one into the vault of the'
           ~ ' inventory first' if __citus_rotation_roles | rejectattr('whole') | list == []
-     else 'citus_rotate: a change to another citus_password has begun and is not over; write that one into the vault again, and run once more'
+     else '[CITUS_ROTATION_IN_PROGRESS] citus_rotate: a change to another citus_password has begun and is not over;'
+          ~ ' write that one into the vault again, and run once more'
           if __citus_application.next == ''
-     else 'cache_warm_database: is the role of the application, whose name changes with its password; write a role of its own, as'
+     else '[CITUS_ROTATION_ROLE_SHARED] cache_warm_database: is the role of the application,'
+          ~ ' whose name changes with its password; write a role of its own, as'
           ~ ' docs/cache-warm.md has it [' ~ __citus_rotation_warmed | join(', ') ~ ']' if __citus_rotation_warmed != []
      else '' }}
 
