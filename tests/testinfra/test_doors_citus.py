@@ -187,11 +187,20 @@ def may_call(node, address):
     return False
 
 
-def test_the_application_is_kept_to_its_rights(node):
+@pytest.mark.parametrize("ddl_propagation", ["on", "off"])
+def test_application_cannot_run_privileged_statements(node, ddl_propagation):
+    """On a worker, Citus rejects some DDL before PostgreSQL checks privileges.
+
+    Any user can bypass that by disabling DDL propagation. Every statement must then fail the privilege check.
+    """
+    citus_may_reject = ddl_propagation == "on" and not node.coordinates
     with node.connect() as connection:
+        connection.execute(f"SET citus.enable_ddl_propagation = {ddl_propagation}")
         for statement in BEYOND:
-            with pytest.raises(psycopg.errors.InsufficientPrivilege), connection.transaction(force_rollback=True):
+            with pytest.raises(psycopg.Error) as denied, connection.transaction(force_rollback=True):
                 connection.execute(statement)
+            if not (citus_may_reject and denied.value.diag.message_primary == "operation is not allowed on this node"):
+                assert isinstance(denied.value, psycopg.errors.InsufficientPrivilege), (statement, denied.value)
 
 
 def test_whoever_was_refused_stands_in_the_log(node):
