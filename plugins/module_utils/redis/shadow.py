@@ -135,7 +135,7 @@ def _query_shadow(folder, text, query, options=(), acl=("", "")):
             cwd=folder,
             user=account.pw_uid,
             group=account.pw_gid,
-            extra_groups=[],
+            extra_groups=[] if os.geteuid() == 0 else None,  # only root may call setgroups()
             pass_fds=[] if users is None else [users],
             text=True,
             errors="replace",

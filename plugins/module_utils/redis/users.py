@@ -8,6 +8,7 @@ known, and nothing else. A user of another name stays, unless it is one of the `
 import hashlib
 import os
 import secrets
+import shutil
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, folders
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -74,7 +75,7 @@ def make(path):
             pass
         finally:
             os.unlink(new)
-    os.chown(path, 0, 0)
+    shutil.chown(path, FILE["owner"], FILE["group"])
     os.chmod(path, int(FILE["mode"], 8))
 
 

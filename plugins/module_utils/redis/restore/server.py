@@ -51,7 +51,7 @@ class Source:
             cwd=self.folder,
             user=account.pw_uid,
             group=account.pw_gid,
-            extra_groups=[],
+            extra_groups=[] if os.geteuid() == 0 else None,  # only root may call setgroups()
             text=True,
             errors="replace",
         )

@@ -1,0 +1,27 @@
+"""Integration tests run the collection's Python code against real servers on loopback addresses.
+
+The harness is in tests/support:
+
+    local_host        simulated hosts, and running a module in the test process
+    local_services    the replacement for systemd; start, stop, kill and freeze a process
+    local_redis       plain servers, replicas, Sentinels and clusters
+    local_deployment  Redis deployments configured by the collection's modules
+    local_role        a role's variables and templates
+"""
+
+import pytest
+from local_host import LocalNetwork
+
+
+@pytest.fixture
+def network():
+    """A LocalNetwork for one test."""
+    with LocalNetwork() as created:
+        yield created
+
+
+@pytest.fixture(scope="module")
+def module_network():
+    """A LocalNetwork shared by the tests of one file."""
+    with LocalNetwork() as created:
+        yield created

@@ -1,0 +1,164 @@
+"""Redis deployments on local hosts, configured by the collection's modules from the role's variables and templates.
+
+    deployment = Deployment(network, 2, redis_mode="replication")
+    deployment.converge()
+    primary, replica = deployment.instances
+    deployment.variables["redis_config"] = {"hz": 20}
+    assert replica.configure(check=True)["changed"]
+    primary.service.kill()
+
+Variables are not validated. System paths in them, such as /etc/redis/users.acl, refer to the host's root directory.
+"""
+
+from unittest import mock
+
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, inventory, module_args, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
+from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
+from local_role import RoleVariables
+
+
+class _Managed(Server):
+    """A server that a module configures. `variables` are its host variables; client() follows the inventory."""
+
+    def __init__(self, deployment, host, variables):
+        super().__init__(host)
+        self.deployment, self.variables = deployment, variables
+
+    @property
+    def hostvars(self):
+        addresses = {"redis_address": self.address, "redis_bind": [self.address], "redis_sentinel_bind": [self.address]}
+        return {"inventory_hostname": self.name, **addresses, **self.deployment.variables, **self.variables}
+
+    def role_variables(self):
+        """Return the role's variables for this host, including derived ones."""
+        return RoleVariables("redis", self.deployment.play_variables() | self.hostvars)
+
+    def arguments(self):
+        """Return the arguments that the role passes to the module."""
+        variables = self.role_variables()
+        variables.hostvars = variables["hostvars"]
+
+        def render(_action, _variables, files, _role):
+            return [variables.render_file(file) for file in files]
+
+        with mock.patch.object(module_args, "rendered", render):
+            arguments = getattr(module_args, self.kind)(None, variables, variables[f"__redis_{self.kind}_args"])
+        return self.host.relocate(arguments)
+
+    def configure(self, phase="change", check=False, **options):
+        """Run one phase of the module and return its result, or raise ModuleFailed."""
+        playing = {"playing": list(self.deployment.hostvars)} if phase == "prove" else {}
+        return self.host.run(self.module, {**self.arguments(), "phase": phase, **playing, **options}, check)
+
+
+class ManagedInstance(_Managed):
+    module, kind = "redis_config", "instance"
+
+    @property
+    def port(self):
+        return self.hostvars["redis_port"]
+
+    @property
+    def username(self):
+        return None if self.hostvars.get("redis_default_user", True) else "cistern-admin"
+
+    @property
+    def password(self):
+        return self.hostvars["redis_password"]
+
+
+class ManagedSentinel(_Managed, Sentinel):
+    module, kind = "redis_sentinel", "sentinel"
+
+    @property
+    def port(self):
+        return self.hostvars["redis_sentinel_port"]
+
+    @property
+    def password(self):
+        return self.hostvars.get("redis_sentinel_password", self.hostvars["redis_password"])
+
+
+class Deployment:
+    """An inventory of `size` hosts, named cache1, cache2, ... `variables` are their group variables.
+
+    In Sentinel mode each host also has a Sentinel. Nothing runs before converge() or configure().
+    """
+
+    def __init__(self, network, size=1, name="cache", **variables):
+        self.network, self.name, self.instances, self.sentinels = network, name, [], []
+        self.variables = {
+            "redis_deployment": name,
+            "redis_mode": "standalone",
+            "redis_password": PASSWORD,
+            "redis_port": PORT,
+            "redis_sentinel_port": SENTINEL_PORT,
+            "redis_kernel": False,
+            # By default, Redis delays each full synchronization by five seconds.
+            "redis_group_config": {"repl-diskless-sync-delay": 0},
+            **variables,
+        }
+        for _ in range(size):
+            self.add_instance()
+
+    def add_instance(self, name=None, **variables):
+        """Add a host to the inventory and return its instance."""
+        host = self.network.add_host(name or f"{self.name}{len(self.instances) + 1}")
+        self.instances.append(ManagedInstance(self, host, variables))
+        if self.variables["redis_mode"] == "sentinel":
+            self.sentinels.append(ManagedSentinel(self, host, variables))
+        return self.instances[-1]
+
+    @property
+    def hostvars(self):
+        return {server.name: server.hostvars for server in self.instances + self.sentinels}
+
+    def inventory_hosts(self, servers):
+        """Return servers in the form that the controller's validation uses."""
+        baselines = schema.baselines()
+        return [InventoryHost(each.name, (each.address, 22), each.hostvars, {}, {}, **baselines) for each in servers]
+
+    def describe(self):
+        """Return the deployment as redis_check reports it: name, mode, nodes, sentinels, ..."""
+        instances, sentinels = self.inventory_hosts(self.instances), self.inventory_hosts(self.sentinels)
+        return deployments.deployments(instances, sentinels, schema.options())[self.name]
+
+    def play_variables(self):
+        """Return the variables that Ansible and redis_check provide to the role."""
+        declared, names = {self.name: self.describe()}, [instance.name for instance in self.instances]
+        return {
+            "groups": {"redis": names},
+            "hostvars": self.hostvars,
+            "inventory_dir": str(self.network.directory),
+            "__redis_check": {
+                "deployments": declared,
+                "instances": names,
+                "sentinels": deployments.sentinels(declared),
+                "machines": inventory.machines(self.inventory_hosts(self.instances + self.sentinels), names),
+            },
+        }
+
+    def configure(self, phase="change", check=False, **options):
+        """Run one phase of redis_config on each instance in inventory order, and return the results."""
+        return [instance.configure(phase, check, **options) for instance in self.instances]
+
+    def configure_cluster(self, check=False, **options):
+        """Run redis_cluster once on the first host and return its result."""
+        first, declared = self.instances[0], self.describe()
+        cluster = {
+            key: declared[key] for key in ("name", "nodes", "replicas", "rebalance", "leaving") if key in declared
+        }
+        return first.host.run("redis_cluster", {"cluster": cluster, "password": first.password, **options}, check)
+
+    def converge(self):
+        """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self."""
+        self.configure()
+        if self.variables["redis_mode"] == "cluster":
+            self.configure_cluster()
+        elif len(self.instances) > 1:
+            self.configure("join")
+        for phase in ("change", "prove"):
+            for sentinel in self.sentinels:
+                sentinel.configure(phase)
+        return self

@@ -1,0 +1,98 @@
+"""Evaluate a role's variables and templates with plain Jinja, so that tests use the role's own module arguments.
+
+Ansible's templar needs the collection loader, which cannot share a process with the tests' direct imports.
+"""
+
+import functools
+import importlib
+import re
+
+import jinja2
+import jinja2.meta
+from ansible.plugins.filter import core as core_filters
+from ansible.plugins.filter import mathstuff
+from ansible.plugins.test import core as core_tests
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from local_host import PLUGINS
+
+ROOT = role_files.ROLES.parent
+SINGLE_EXPRESSION = re.compile(r"\{\{((?:(?!\{\{).)*)\}\}", re.DOTALL)
+
+
+class _Undefined(jinja2.ChainableUndefined, jinja2.StrictUndefined):
+    """As in Ansible, `missing.key | default(...)` works and any other use fails."""
+
+
+@functools.cache
+def _environment(role):
+    loader = jinja2.FileSystemLoader([ROOT / "roles" / role / "templates", ROOT / "templates"])
+    environment = jinja2.Environment(loader=loader, undefined=_Undefined, trim_blocks=True, keep_trailing_newline=True)
+    filters = core_filters.FilterModule().filters() | mathstuff.FilterModule().filters() | environment.filters
+    for path in (ROOT / "plugins/filter").glob("*.py"):
+        module = importlib.import_module(f"{PLUGINS}.filter.{path.stem}")
+        filters |= {f"cistern.core.{name}": function for name, function in module.FilterModule().filters().items()}
+    for name in ("map", "select", "selectattr", "reject", "rejectattr", "unique"):
+        filters[name] = _returning_list(filters[name])
+    environment.filters = filters
+    environment.tests = core_tests.TestModule().tests() | environment.tests
+    return environment
+
+
+def _returning_list(function):
+    return functools.wraps(function)(lambda *args, **kwargs: list(function(*args, **kwargs)))
+
+
+@functools.cache
+def _compile(role, text):
+    """Return a function that evaluates a template, and the names of the variables it uses."""
+    if text.startswith("{{"):
+        text = text.replace("\\", "\\\\")  # Ansible takes backslashes in expressions literally.
+    environment, expression = _environment(role), SINGLE_EXPRESSION.fullmatch(text)
+    names = jinja2.meta.find_undeclared_variables(environment.parse(text))
+    if expression:
+        return environment.compile_expression(expression[1], undefined_to_none=False), names
+    return environment.from_string(text).render, names
+
+
+@functools.cache
+def _definitions(role):
+    return role_files.read(role, "defaults/main.yml") | role_files.derived(role)
+
+
+class RoleVariables:
+    """The variables of a role for one host. `values` are literal and override the role's defaults and vars."""
+
+    def __init__(self, role, values):
+        self.role, self.values = role, dict(values)
+
+    def __getitem__(self, name):
+        if name not in self.values:
+            self.values[name] = self.evaluate(_definitions(self.role)[name])
+        return self.values[name]
+
+    def evaluate(self, value):
+        """Evaluate the templates in a string, list or dictionary."""
+        if isinstance(value, dict):
+            return {key: self.evaluate(item) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self.evaluate(item) for item in value]
+        if not isinstance(value, str) or "{" not in value:
+            return value
+        function, names = _compile(self.role, value)
+        return function({name: self._get_or_undefined(name) for name in names})
+
+    def _get_or_undefined(self, name):
+        try:
+            return self[name]
+        except Exception as error:  # Raised again if the expression really uses the variable.
+            return _Undefined(hint=f"{name}: {error!r}")
+
+    def render_file(self, file):
+        """Return one of the role's file descriptions with `content` instead of `template` or `source`."""
+        file = dict(file)
+        template, source = file.pop("template", None), file.pop("source", None)
+        if template and not file.get("absent"):
+            file["content"] = self.evaluate((ROOT / "roles" / self.role / "templates" / template).read_text())
+        elif source and not file.get("absent"):
+            file["content"] = (ROOT / source).read_text()
+        return file

@@ -1,0 +1,165 @@
+"""A service manager for integration tests: it implements `systemctl` with child processes.
+
+Unit files are not read, and a process that dies is not restarted. Tests of either need a Molecule scenario.
+"""
+
+import contextlib
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import time
+import uuid
+from pathlib import Path
+
+LAB_PROGRAMS = Path(__file__).resolve().parents[2] / "lab/.state/bin"
+TIMEOUT_SECONDS = 60
+
+
+def find_program(name):
+    """Return the path of a program, preferring the one that set-up installed. Fail the test if there is none."""
+    path = shutil.which(name, path=LAB_PROGRAMS) or shutil.which(name)
+    assert path, f"{name} is not installed; run lab/bootstrap"
+    return path
+
+
+class Service:
+    """A process that can be started repeatedly. Its output is appended to the file `journal`.
+
+    `kind` is systemd's Type: start() waits for sd_notify ("notify"), for the exit ("oneshot") or not at all ("simple").
+    Other keyword arguments, such as `user`, go to subprocess.Popen.
+    """
+
+    def __init__(self, command, journal, kind="notify", stop_signal=signal.SIGTERM, env=None, **popen_options):
+        self.command, self.journal, self.kind, self.stop_signal = list(map(str, command)), journal, kind, stop_signal
+        self.env, self.popen_options = env or {}, {"cwd": journal.parent, **popen_options}
+        self.process, self.started_at, self.enabled = None, 0, False
+
+    @property
+    def pid(self):
+        """The process ID, or 0 if the service is not running."""
+        return self.process.pid if self.process and self.process.poll() is None else 0
+
+    def start(self):
+        """Start the service unless it is running. Raise RuntimeError if it fails."""
+        if self.pid:
+            return
+        name = f"cistern-test-{uuid.uuid4().hex}"
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications, self.journal.open("ab") as output:
+            notifications.bind(f"\0{name}")
+            env = {**os.environ, **self.env, **({"NOTIFY_SOCKET": f"@{name}"} if self.kind == "notify" else {})}
+            self.started_at = time.monotonic()
+            self.process = subprocess.Popen(
+                self.command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=env, **self.popen_options
+            )
+            if not self._wait_until_started(notifications):
+                raise RuntimeError(f"{self.command} failed (status {self.process.poll()}): {self.read_journal()}")
+
+    def _wait_until_started(self, notifications):
+        if self.kind != "notify":
+            return self.kind == "simple" or self.process.wait(TIMEOUT_SECONDS) == 0
+        notifications.settimeout(0.02)
+        while self.pid and time.monotonic() < self.started_at + TIMEOUT_SECONDS:
+            with contextlib.suppress(TimeoutError):
+                if b"READY=1" in notifications.recv(4096):
+                    return True
+        return False
+
+    def stop(self):
+        """Shut the service down cleanly."""
+        if self.pid:
+            self.process.send_signal(self.stop_signal)
+            self.thaw()
+            self.process.wait(TIMEOUT_SECONDS)
+
+    def restart(self):
+        self.stop()
+        self.start()
+
+    def kill(self):
+        """Simulate a crash: kill the process and its children, such as a background save."""
+        if pid := self.pid:
+            self.freeze()
+            for children in Path(f"/proc/{pid}/task").glob("*/children"):
+                with contextlib.suppress(OSError):
+                    for child in children.read_text().split():
+                        os.kill(int(child), signal.SIGKILL)
+            self.process.kill()
+            self.process.wait()
+
+    def freeze(self):
+        """Make the process unresponsive while its ports stay open."""
+        self.process.send_signal(signal.SIGSTOP)
+
+    def thaw(self):
+        self.process.send_signal(signal.SIGCONT)
+
+    @contextlib.contextmanager
+    def frozen(self):
+        self.freeze()
+        try:
+            yield
+        finally:
+            self.thaw()
+
+    def read_journal(self):
+        """Return the last lines of output."""
+        return "\n".join(self.journal.read_text(errors="replace").splitlines()[-15:]) if self.process else ""
+
+    def show(self):
+        """Return the output of `systemctl show`."""
+        failed = self.process and self.process.poll() not in (None, 0, -self.stop_signal)
+        properties = {
+            "LoadState": "loaded",
+            "ActiveState": "active" if self.pid else "failed" if failed else "inactive",
+            "UnitFileState": "enabled" if self.enabled else "disabled",
+            "MainPID": self.pid,
+            "ExecMainStartTimestampMonotonic": int(self.started_at * 1e6),
+            "ActiveEnterTimestampMonotonic": int(self.started_at * 1e6),
+        }
+        return "\n".join(f"{name}={value}" for name, value in properties.items())
+
+
+class ServiceManager(dict):
+    """The services of one host, by unit name."""
+
+    def __init__(self, journal_directory):
+        super().__init__()
+        self.journal_directory = journal_directory
+
+    def define(self, unit, command, **options):
+        """Add a stopped Service and return it."""
+        assert unit not in self, f"{unit} is already defined"
+        self[unit] = Service(command, self.journal_directory / f"{unit}.log", **options)
+        return self[unit]
+
+    def systemctl(self, operation, *arguments):
+        """Replace module_utils.host.systemd._systemctl."""
+        if operation == "show":
+            units = arguments[: arguments.index("--property")]
+            output = "\n\n".join(self[unit].show() if unit in self else "LoadState=not-found" for unit in units)
+            return subprocess.CompletedProcess(arguments, 0, output, "")
+        try:
+            for unit in arguments:
+                if not unit.startswith("--"):
+                    self._apply(operation, unit, now="--now" in arguments)
+        except RuntimeError as error:
+            return subprocess.CompletedProcess(arguments, 1, "", str(error))
+        return subprocess.CompletedProcess(arguments, 0, "", "")
+
+    def _apply(self, operation, unit, now):
+        if unit not in self:
+            raise RuntimeError(f"Unit {unit} not found.")
+        service = self[unit]
+        if operation in ("enable", "disable"):
+            service.enabled = operation == "enable"
+            if now:
+                (service.start if service.enabled else service.stop)()
+        elif operation == "reload":
+            service.process.send_signal(signal.SIGHUP)
+        elif operation != "reset-failed":
+            {"start": service.start, "stop": service.stop, "restart": service.restart}[operation]()
+
+    def read_journal(self, unit):
+        return self[unit].read_journal() if unit in self else ""
