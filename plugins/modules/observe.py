@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options i
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import wanted as wanted_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL
@@ -144,7 +145,7 @@ def main():
             name: observe_part(params[name], module.check_mode) for name, observe_part in PARTS.items() if params[name]
         }
     except RuntimeError as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[HOST_OBSERVATION_FAILED]", error))
     of_machine = facts.observe(params["packages"], params["files"], params["claims"])
     server = "redis-server" if params["instance"] else "redis-sentinel"
     if server not in of_machine["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):

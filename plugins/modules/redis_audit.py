@@ -4,6 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import connected
@@ -125,7 +126,7 @@ def main():
             latency=latency,
         )
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[REDIS_AUDIT_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -173,15 +174,17 @@ def main():
         take(module, want)
     except Unusable as error:
         module.fail_json(
-            msg=f"The installed Redis refuses the new {want['conf']['path']}, so nothing was replaced: {error}"
+            msg=f"[REDIS_CONFIG_REJECTED] The installed Redis refuses the new {want['conf']['path']}, so nothing "
+            f"was replaced: {error}"
         )
     except redis_server.WrongPassword as error:
         module.fail_json(
-            msg=f"The server of {want['unit']} refuses the password of the inventory and that of its file ({error}). "
+            msg=f"[REDIS_PASSWORD_REJECTED] The server of {want['unit']} refuses the password of the inventory "
+            f"and that of its file ({error}). "
             "Write the password it has into redis_password, run, and change it from there."
         )
     except FAILURES as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[REDIS_CONFIGURATION_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -67,7 +68,7 @@ SPEC = {
     "seconds": {"type": "int", "default": 300},
     "restarted": {"type": "bool", "default": False},
 }
-TOWARDS = "use the new password towards the primary"
+TOWARDS = "[REDIS_SET_REPLICATION_PASSWORD] use the new password towards the primary"
 # CLIENT LIST, flags: who looks on is no application.
 MONITOR = "O"
 FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
@@ -111,9 +112,14 @@ def plan(client, params):
     for user in wanted(params):
         name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in there.get(user["name"], ())]
         if name not in there:
-            steps[f"make the user {name}"] = ["ACL", "SETUSER", name, *redis_users.rules(user)]
+            steps[f"[ACL_CREATE_USER] make the user {name}"] = ["ACL", "SETUSER", name, *redis_users.rules(user)]
         elif new:
-            steps[f"accept the new password of {name} beside the old one"] = ["ACL", "SETUSER", name, *new]
+            steps[f"[ACL_ADD_PASSWORD] accept the new password of {name} beside the old one"] = [
+                "ACL",
+                "SETUSER",
+                name,
+                *new,
+            ]
     return steps
 
 
@@ -138,7 +144,8 @@ def change(module, client):
     is_on = "on" in redis_users.of_server(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
-            f"redis_default_user is another one than the server has, where it is {'on' if is_on else 'off'}; write the "
+            "[ACL_DEFAULT_USER_MISMATCH] redis_default_user is another one than the server has, where it is "
+            f"{'on' if is_on else 'off'}; write the "
             "former passwords once more, run playbooks/redis.yml, and change them then"
         )
     steps = plan(client, module.params)
@@ -171,7 +178,7 @@ def main():
         client = connect(module.params, found["text"])
         (wait if module.params["phase"] == "wait" else change)(module, client)
     except FAILURES as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[REDIS_ROTATION_FAILED]", error))
 
 
 if __name__ == "__main__":

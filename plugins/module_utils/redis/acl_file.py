@@ -50,12 +50,16 @@ def read(path, user=None):
             text = file.read()
     except OSError as error:
         raise Unusable(
-            f"{_origin(path)} cannot be read ({error.strerror}): the server would not start. Write it, with a line for "
+            f"[ACL_FILE_UNREADABLE] {_origin(path)} cannot be read ({error.strerror}): the server would not "
+            "start. Write it, with a line for "
             f"the user {USER}, or take aclfile out"
         ) from error
     closed = folders.unreadable(path, user) if user else ""
     if closed:
-        raise Unusable(f"{_origin(path)} cannot be read by the server: {closed}; make it 0640 of {user}")
+        raise Unusable(
+            f"[ACL_FILE_PERMISSION_DENIED] {_origin(path)} cannot be read by the server: {closed}; make it "
+            f"0640 of {user}"
+        )
     return text
 
 
@@ -124,14 +128,23 @@ def judge(path, state, mode=""):
     if modes.of(mode).has_sentinels and not state["channels"] & {"*", HELLO, "__sentinel__:*"}:
         lacks.append(f"the channel {HELLO}")
     if state["nopass"] and state["on"]:
-        problem = f"lets everybody in as the user {USER}, without a password and whatever redis_password says"
+        problem = (
+            f"[ACL_FILE_DEFAULT_NOPASS] {_origin(path)} lets everybody in as the user {USER}, without a "
+            "password and whatever redis_password says"
+        )
     elif not state["on"] or not state["digests"]:
-        problem = f"lets nobody in as the user {USER}, as which the toolkit, replicas and Sentinels log in"
+        problem = (
+            f"[ACL_FILE_DEFAULT_DISABLED] {_origin(path)} lets nobody in as the user {USER}, as which the "
+            "toolkit, replicas and Sentinels log in"
+        )
     elif lacks:
-        problem = f"denies the user {USER} what a run or the deployment needs ({lacks[0]})"
+        problem = (
+            f"[ACL_FILE_DEFAULT_RESTRICTED] {_origin(path)} denies the user {USER} what a run or the "
+            f"deployment needs ({lacks[0]})"
+        )
     else:
         return
-    raise Unusable(f"{_origin(path)} {problem}; {write}")
+    raise Unusable(f"{problem}; {write}")
 
 
 def _may(state, name):
@@ -144,7 +157,8 @@ def refuse_other_password(path, state, password):
     """Raise Unusable where the server will take its users from this file, and nobody could log in with the password."""
     if digest(password) not in state["digests"]:
         raise Unusable(
-            f"{_origin(path)} has another password for the user {USER} than redis_password, and no server runs with it "
+            f"[ACL_FILE_PASSWORD_MISMATCH] {_origin(path)} has another password for the user {USER} than "
+            "redis_password, and no server runs with it "
             "that could change it; write #<sha256 of redis_password> into its line, or the password that it has into "
             "redis_password"
         )
@@ -169,7 +183,8 @@ def refuse_lost_users(conf, users, path):
     lost = sorted(set(users) - there - {USER})
     if lost:
         raise Unusable(
-            f"{_origin(path)} lacks the user{'s' * (len(lost) > 1)} {', '.join(lost)} of {conf}, and the server takes "
+            f"[ACL_FILE_USERS_MISSING] {_origin(path)} lacks the user{'s' * (len(lost) > 1)} "
+            f"{', '.join(lost)} of {conf}, and the server takes "
             "users from one of them alone; write the lines of ACL LIST into it"
         )
 
@@ -179,7 +194,9 @@ def refuse_wrong_rules(wanted, version):
     for key, text in wanted.items():
         if key.startswith(redis_users.KEY) and text.startswith(redis_users.REFUSED):
             name, problem = key[len(redis_users.KEY) :], re.sub("^.*ACL SETUSER modifier ", "", text)
-            raise Unusable(f"redis_users: the rules of {name} are refused by Redis {version}: {problem}")
+            raise Unusable(
+                f"[ACL_RULES_REJECTED] redis_users: the rules of {name} are refused by Redis {version}: {problem}"
+            )
 
 
 def with_users(text, had, path):
@@ -204,7 +221,11 @@ def with_ours(text, users, former=()):
 def risks(path):
     """Return what others can read, as sentences: a password that is guessed can be proven by its digest."""
     mode = os.stat(path).st_mode
-    return [f"{path} has digests of passwords, and everybody can read it: chmod o= {path}"] if mode & 0o007 else []
+    return (
+        [f"[ACL_FILE_WORLD_READABLE] {path} has digests of passwords, and everybody can read it: chmod o= {path}"]
+        if mode & 0o007
+        else []
+    )
 
 
 def for_shadow(text):
@@ -221,7 +242,7 @@ def refuse_complaint(problem, given, path):
     found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", problem, re.MULTILINE)
     if found:
         words = found[1].replace(given, path).replace(STAND_IN, USER).strip(" .")
-        raise Unusable(f"{_origin(path)} is refused by the server, which would not start: {words}")
+        raise Unusable(f"[ACL_FILE_REJECTED] {_origin(path)} is refused by the server, which would not start: {words}")
 
 
 def _words(line):

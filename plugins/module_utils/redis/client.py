@@ -179,7 +179,7 @@ def wait_loaded(client, seconds=3600):
         if not int(client.info("persistence").get("loading", 0)):
             return
         time.sleep(0.1)
-    raise TimeoutError(f"the server still loads its data after {seconds} s")
+    raise TimeoutError(f"[REDIS_LOAD_TIMEOUT] the server still loads its data after {seconds} s")
 
 
 def set_live(client, values, version):
@@ -225,7 +225,10 @@ def _wait_saved(client, busy, scheduled, status, seconds):
         state = client.info("persistence")
         if not int(state[busy]) and not int(state.get(scheduled, 0)):
             if status and state[status] != "ok":
-                raise RuntimeError(f"{status} is {state[status]}: the server cannot write its data (see its log)")
+                raise RuntimeError(
+                    f"[REDIS_PERSISTENCE_FAILED] {status} is {state[status]}: the server cannot write its data (see "
+                    "its log)"
+                )
             return
         time.sleep(0.05)
-    raise TimeoutError(f"{busy} after {seconds} s")
+    raise TimeoutError(f"[REDIS_SAVE_TIMEOUT] {busy} after {seconds} s")

@@ -55,7 +55,7 @@ def _word(raw, index):
             word, index = word + "'", index + 2
         elif mark and char == mark:
             if raw[index + 1 : index + 2].strip(SPACES):
-                raise ValueError("has text right after a closing quote")
+                raise ValueError("[REDIS_TEXT_AFTER_QUOTE] has text right after a closing quote")
             return word, index + 1
         elif not mark and char in _ENDS:
             return word, index
@@ -63,7 +63,7 @@ def _word(raw, index):
             opens = not mark and char in "\"'"
             word, mark, index = (word, char, index + 1) if opens else (word + char, mark, index + 1)
     if mark:
-        raise ValueError("has a quote that is not closed")
+        raise ValueError("[REDIS_QUOTE_UNCLOSED] has a quote that is not closed")
     return word, index
 
 

@@ -39,11 +39,12 @@ def expanded(text, user=None, inside=()):
     for number, line in enumerate(redis_conf.lines_of(text), 1):
         name, words = next(((name, args or []) for name, args, _line in redis_conf.directives(line)), ("", []))
         if inside and name in NOT_THERE:
-            raise Unreadable(f"{where} line {number} has {name}: {NOT_THERE[name]}")
+            raise Unreadable(f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {where} line {number} has {name}: {NOT_THERE[name]}")
         if name == "include" and len(words) == 1:
             if inside and not os.path.isabs(words[0]):
                 raise Unreadable(
-                    f"{where} line {number} includes {words[0]}: where that lies depends on where the server is "
+                    f"[REDIS_INCLUDE_RELATIVE_PATH] {where} line {number} includes {words[0]}: where that lies "
+                    "depends on where the server is "
                     "started; write the whole path"
                 )
             lines += [_included(path, user, inside) for path in _paths(words[0])]
@@ -59,16 +60,19 @@ def _paths(pattern):
 def _included(path, user, inside):
     path = os.path.normpath(path)
     if path in inside or len(inside) >= DEPTH:
-        raise Unreadable(f"{path} includes itself, by way of {' and '.join(inside)}")
+        raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself, by way of {' and '.join(inside)}")
     origin = f"{path}, which {f'{inside[-1]} includes' if inside else 'include in redis_config names'},"
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             text = file.read()
     except OSError as error:
         raise Unreadable(
-            f"{origin} cannot be read ({error.strerror}); write that file, or take the include out"
+            f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); write that file, or take "
+            "the include out"
         ) from error
     closed = folders.unreadable(path, user) if user else ""
     if closed:
-        raise Unreadable(f"{origin} cannot be read by the server: {closed}; let {user} read it")
+        raise Unreadable(
+            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {closed}; let {user} read it"
+        )
     return expanded(text, user, (*inside, path))

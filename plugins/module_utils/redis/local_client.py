@@ -13,7 +13,8 @@ except ImportError:  # nothing of the toolkit has been installed there
     redis = None  # type: ignore[assignment]
 
 MISSING = (
-    f"{sys.executable} of this host has no redis-py; playbooks/cache.yml installs python3-redis for /usr/bin/python3, "
+    f"[HOST_PYTHON_LIBRARY_MISSING] {sys.executable} of this host has no redis-py; "
+    "playbooks/cache.yml installs python3-redis for /usr/bin/python3, "
     "which ansible_python_interpreter has to name"
 )
 

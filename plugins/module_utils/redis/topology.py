@@ -145,21 +145,37 @@ def _by_sentinels(deployment: Deployment, seen: View, knowing) -> Decision:
     primaries = sorted({state["primary"] for state in knowing.values()})
     names_text = ", ".join(hosts.get(each, each) for each in primaries)
     if any("failover_in_progress" in state["flags"] for state in knowing.values()):
-        return Decision(None, False, f"a failover of {deployment['name']} is in progress")
+        return Decision(
+            None, False, f"[SENTINEL_FAILOVER_IN_PROGRESS] a failover of {deployment['name']} is in progress"
+        )
     if len(primaries) > 1:
-        return Decision(None, False, f"the Sentinels of {deployment['name']} do not agree on the primary: {names_text}")
+        return Decision(
+            None,
+            False,
+            f"[SENTINEL_PRIMARY_DISAGREEMENT] the Sentinels of {deployment['name']} do not agree on the "
+            f"primary: {names_text}",
+        )
     primary = primaries[0]
     if primary not in seen["nodes"]:
-        return Decision(None, True, f"the Sentinels of {deployment['name']} name {primary}, which the inventory lacks")
+        return Decision(
+            None,
+            True,
+            f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels of {deployment['name']} name {primary}, which "
+            "the inventory lacks",
+        )
     state = seen["nodes"][primary]
     if state["answers"] and state["role"] != "primary":
         return Decision(
-            None, False, f"the Sentinels of {deployment['name']} name {names_text}, which is not primary yet"
+            None,
+            False,
+            f"[SENTINEL_PROMOTION_PENDING] the Sentinels of {deployment['name']} name {names_text}, which is "
+            "not primary yet",
         )
     if not state["answers"]:
         # also where its Sentinels have not noticed yet
         why = (
-            f"the primary {names_text} of {deployment['name']} does not answer ({state['why']}), and a failover is due"
+            f"[SENTINEL_FAILOVER_PENDING] the primary {names_text} of {deployment['name']} does not answer "
+            f"({state['why']}), and a failover is due"
         )
         return Decision(None, False, why, primary)
     return Decision(primary, True, "the Sentinels say so", primary)
@@ -173,7 +189,10 @@ def _by_servers(deployment: Deployment, seen: View) -> Decision:
     if len(followed) > 1:
         hosts = names(deployment)
         both = " and ".join(hosts[endpoint] for endpoint in sorted(followed))
-        why = f"{deployment['name']} has more than one primary with replicas, {both}: make one a replica of the other"
+        why = (
+            f"[REDIS_MULTIPLE_PRIMARIES] {deployment['name']} has more than one primary with replicas, "
+            f"{both}: make one a replica of the other"
+        )
         return Decision(None, False, why)
     if followed:
         return Decision(followed[0], True, "its replicas say so")
@@ -199,21 +218,22 @@ def out_of_sync(deployment: Deployment, seen: View, primary, behind=1 << 20) -> 
     hosts, problems = names(deployment), []
     primary_state = seen["nodes"].get(primary, {"answers": False, "why": "nobody can say who is primary"})
     if not primary_state["answers"] or primary_state["role"] != "primary":
-        return [f"the primary {hosts.get(primary, primary)} does not answer as such"]
+        return [f"[REDIS_PRIMARY_UNAVAILABLE] the primary {hosts.get(primary, primary)} does not answer as such"]
     for endpoint, state in seen["nodes"].items():
         if endpoint == primary:
             continue
         if not state["answers"]:
-            problems.append(f"{hosts[endpoint]} does not answer ({state['why']})")
+            problems.append(f"[REDIS_REPLICA_UNREACHABLE] {hosts[endpoint]} does not answer ({state['why']})")
         elif state["loading"] or state["syncs"]:
-            problems.append(f"{hosts[endpoint]} still loads its data")
+            problems.append(f"[REDIS_REPLICA_LOADING] {hosts[endpoint]} still loads its data")
         elif state["role"] != "replica" or state["of"] != primary:
-            problems.append(f"{hosts[endpoint]} is not a replica of {hosts[primary]}")
+            problems.append(f"[REDIS_REPLICA_DETACHED] {hosts[endpoint]} is not a replica of {hosts[primary]}")
         elif not state["link"]:
-            problems.append(f"{hosts[endpoint]} has no link to its primary {hosts[primary]}")
+            problems.append(f"[REDIS_REPLICA_LINK_DOWN] {hosts[endpoint]} has no link to its primary {hosts[primary]}")
         elif primary_state["offset"] - state["offset"] > behind:
             problems.append(
-                f"{hosts[endpoint]} is {primary_state['offset'] - state['offset']} bytes behind {hosts[primary]}"
+                f"[REDIS_REPLICA_LAGGING] {hosts[endpoint]} is {primary_state['offset'] - state['offset']} bytes "
+                f"behind {hosts[primary]}"
             )
     return problems
 
@@ -237,5 +257,5 @@ def wait_in_sync(look, deployment: Deployment, primary, seconds):
         if not problems:
             return
         if time.monotonic() > until:
-            raise TimeoutError(f"after {seconds} s: {'; '.join(problems)}")
+            raise TimeoutError(f"[REDIS_SYNC_TIMEOUT] after {seconds} s: {'; '.join(problems)}")
         time.sleep(0.2)

@@ -116,8 +116,8 @@ def _users(each):
     width = max([len(user["name"]) for user in each["users"]], default=0) + 2
     for user in each["users"]:
         state = "" if user["on"] else "off; "
-        state += "OPEN TO EVERYBODY; " if user["open"] else ""
-        state += "differs between its instances; " if user["name"] in each["differ"] else ""
+        state += "[ACL_USER_NOPASS] OPEN TO EVERYBODY; " if user["open"] else ""
+        state += "[ACL_USER_INCONSISTENT] differs between its instances; " if user["name"] in each["differ"] else ""
         there = f"connected from {', '.join(user['connected'][:SHOWN])}" if user["connected"] else _away(each, user)
         yield f"  {user['name']:<{width}}{state}{there}"
         yield f"  {'':<{width}}{user['rules']}"

@@ -7,7 +7,7 @@
   ansible.builtin.assert:
     that: __redis_without_authority == []
     fail_msg: >-
-      redis_ca_dir: {{ __redis_issued.authority.dir }} on the controller lacks the CA of {{ __redis_without_authority | join(' and ') }}, where
+      [TLS_CA_LOST] redis_ca_dir: {{ __redis_issued.authority.dir }} on the controller lacks the CA of {{ __redis_without_authority | join(' and ') }}, where
       nobody would get in any more. Bring its folder back, or the ca.crt that hosts have in
       /etc/ssl/cistern-redis/{{ __redis_issued.of[0].name }}, and move to another CA as docs/redis-tls.md says. Nothing was changed.
     quiet: true

@@ -4,7 +4,9 @@
 
 - name: Install | Report what a check run cannot know
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }}: which versions of {{ __redis_wanted_packages | join(', ') }} come is not known yet: {{ __redis_facts.unseen }}"
+    msg: >-
+      [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: which versions of {{ __redis_wanted_packages | join(', ') }} come is not known yet:
+      {{ __redis_facts.unseen }}
   when: ansible_check_mode and __redis_wanted_packages != [] and __redis_facts.unseen != ''
 
 - name: Install | Keep the packaged default instance from starting at boot where the inventory has none
@@ -27,7 +29,7 @@
   ansible.builtin.assert:
     that: __redis_wanted_packages == []
     fail_msg: >-
-      redis_version is {{ redis_version }}, and no source of {{ inventory_hostname }} offers it; installed is
+      [APT_VERSION_UNAVAILABLE] redis_version is {{ redis_version }}, and no source of {{ inventory_hostname }} offers it; installed is
       {{ __redis_facts.packages['redis-server'].version | default('nothing') }}. Write a version that the repository has.
     quiet: true
   when: __redis_cares_for_version and not ansible_check_mode

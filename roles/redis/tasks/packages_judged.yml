@@ -8,6 +8,6 @@
   ansible.builtin.assert:
     that: __redis_opened_by_tls == ''
     fail_msg: >-
-      redis_tls: {{ __redis_opened_by_tls }}; write redis_tls: off, or a redis_package_source that has a newer one. The package is
+      [TLS_VULNERABLE_REDIS] redis_tls: {{ __redis_opened_by_tls }}; write redis_tls: off, or a redis_package_source that has a newer one. The package is
       installed, and its server was not started.
     quiet: true

@@ -11,6 +11,7 @@
   ansible.builtin.assert:
     that: __redis_sentinel_certificate_why ~ __redis_sentinel_client_why == ''
     fail_msg: >-
+      [REDIS_ROTATION_CERTIFICATE_PENDING]
       The Sentinel of {{ inventory_hostname }} is due a certificate, since {{ __redis_sentinel_certificate_why or __redis_sentinel_client_why }}. Write the
       former passwords once more, run playbooks/redis.yml, and change them then. Nothing was changed.
     quiet: true
@@ -55,9 +56,10 @@
   ansible.builtin.assert:
     that: __redis_rotation_is_due
     fail_msg: >-
-      {{ '--tags: leaves out the servers, which have to accept a new password before the applications get it; leave it out.'
+      {{ '[REDIS_ROTATION_SERVERS_SKIPPED] --tags: leaves out the servers, which have to accept a new password before the applications get it; leave it out.'
          if __redis_rotated is undefined else
-         'redis_rotate: ' ~ redis_rotate ~ ' has the passwords of the inventory already, and no other ones; write a new one into its vault first.' }}
+         '[REDIS_ROTATION_PASSWORD_UNCHANGED] redis_rotate: ' ~ redis_rotate
+         ~ ' has the passwords of the inventory already, and no other ones; write a new one into its vault first.' }}
       No password was changed.
     quiet: true
   run_once: true

@@ -6,7 +6,7 @@
   ansible.builtin.assert:
     that: __redis_rotation_applications.missing == []
     fail_msg: >-
-      {{ __redis_rotation_applications.missing | join(', ') }}: may have an old password, so the servers go on accepting these.
+      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation_applications.missing | join(', ') }}: may have an old password, so the servers go on accepting these.
       Run the same command again when all of them can be reached, or take out of the group app what is gone.
     quiet: true
   run_once: true
@@ -16,7 +16,7 @@
 - name: Rotate | Report for how long the old passwords are accepted
   ansible.builtin.debug:
     msg: >-
-      The old passwords are accepted for {{ __redis_rotation_seconds }} s more,
+      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for {{ __redis_rotation_seconds }} s more,
       {{ 'as redis_rotate_seconds says' if __redis_rotation_is_timed else 'since not every application was restarted by app_env_restart' }}.
   run_once: true
   when: __redis_rotation_has_clients and not __redis_rotation_restarted
@@ -42,6 +42,7 @@
 - name: Rotate | Report who is still connected
   ansible.builtin.debug:
     msg: >-
+      [REDIS_ROTATION_OLD_CONNECTIONS]
       {{ inventory_hostname }}: {{ __redis_rotation.left | length }} connections are older than the new password, and go on until they end;
       their clients are refused then, unless they have it: {{ __redis_rotation.left[:5] | join(', ') }}
   when: __redis_rotation.left | default([]) != []

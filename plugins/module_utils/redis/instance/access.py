@@ -65,7 +65,8 @@ def switch(want: Want, have: Have) -> list[Step]:
         return []
     if have["by_default"]:
         raise StillInUse(
-            f"redis_default_user: is off, and clients are logged in as default, from {', '.join(have['by_default'])}; "
+            "[ACL_DEFAULT_USER_IN_USE] redis_default_user: is off, and clients are logged in as default, "
+            f"from {', '.join(have['by_default'])}; "
             "give them a user of redis_users first"
         )
     return [{"do": "open default" if want["default_user"] else "close default"}]

@@ -4,6 +4,7 @@ import os
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -40,7 +41,8 @@ def take_steps(steps: list[Step], want: Want, have: Have, planned, link: Link):
         try:
             apply(step, want, have, link)
         except STEP_FAILURES as error:
-            raise RuntimeError(f"{describe(step)}: {error}") from error
+            cause = with_default("[HOST_STEP_FAILED]", error)
+            raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
         if step["do"] == "switch over":
             have, left = planned(want, link)
             take_steps(restarts(left, want), want, have, planned, link)
@@ -161,7 +163,8 @@ def _save_users(client, path):
         client.execute_command("ACL", "SAVE")
     except redis_server.RedisError as error:
         raise RuntimeError(
-            f"the server cannot write {path} ({error}): its folder must be one that {redis_server.USER} may write to, "
+            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}): its folder must be one that "
+            f"{redis_server.USER} may write to, "
             "and that the unit lets it write to (ReadWritePaths); /etc/redis is both"
         ) from error
 
@@ -203,7 +206,8 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     broken = [name for name in ("rdb_last_bgsave_status", "aof_last_write_status") if state.get(name, "ok") != "ok"]
     if broken:
         raise RuntimeError(
-            f"not restarted, since the keys could not be written to disk ({', '.join(broken)} is not ok; see the log)"
+            "[REDIS_RESTART_UNSAFE] not restarted, since the keys could not be written to disk "
+            f"({', '.join(broken)} is not ok; see the log)"
         )
     running = have["running"] or {}
     snapshot = os.path.join(running["dir"], running["dbfilename"])
@@ -240,5 +244,8 @@ def wait_linked(client, seconds=60):
         if state["syncs"]:
             until = time.monotonic() + seconds
         if time.monotonic() > until:
-            raise TimeoutError(f"after {seconds} s it has no link to its primary {state['of']}; its log says why")
+            raise TimeoutError(
+                f"[REDIS_REPLICA_LINK_TIMEOUT] after {seconds} s it has no link to its primary {state['of']}; its "
+                "log says why"
+            )
         time.sleep(0.2)

@@ -1,22 +1,31 @@
 """What is reported of a Redis instance: its steps as sentences, its differences as a diff; secrets hidden."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
+FILES_AND_UNITS = {
+    "write": "[FILE_WRITE] write {path}",
+    "remove": "[FILE_REMOVE] remove {path}",
+    "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+    "enable": "[UNIT_ENABLE] enable {unit}",
+    "start": "[UNIT_START] start {unit}",
+}
 DOORS = {
-    "read certificates": "make the server read its certificates again",
-    "leave alone": "make the Sentinels leave {name} alone until its servers have changed doors",
+    "read certificates": "[TLS_RELOAD_CERTIFICATES] make the server read its certificates again",
+    "leave alone": f"[SENTINEL_SUSPEND_RECONFIGURATION] make the Sentinels leave {name} alone until its servers have "
+    "changed doors",
 }
 USERS = {
-    "make password": "make the password of the user {name}",
-    "user": "set the user {name} while running",
-    "remove user": "remove the user {name}",
-    "open default": "let the user default log in",
-    "close default": "let nobody log in as default any more",
-    "default password": "set the password of the user default while running",
-    "save users": "make the server write {path}",
-    "write users": "write the users of the inventory into {path}",
+    "make password": "[ACL_GENERATE_PASSWORD] make the password of the user {name}",
+    "user": "[ACL_SET_USER] set the user {name} while running",
+    "remove user": "[ACL_REMOVE_USER] remove the user {name}",
+    "open default": "[ACL_ENABLE_DEFAULT_USER] let the user default log in",
+    "close default": "[ACL_DISABLE_DEFAULT_USER] let nobody log in as default any more",
+    "default password": "[ACL_SET_DEFAULT_PASSWORD] set the password of the user default while running",
+    "save users": "[ACL_SAVE_FILE] make the server write {path}",
+    "write users": "[ACL_WRITE_FILE] write the users of the inventory into {path}",
 }
 
 
@@ -28,31 +37,34 @@ def describe(step: Step) -> str:
             f"{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
             for name, value in step["want"].items()
         ]
-        return "set while running: " + ", ".join(pairs)
+        return "[REDIS_SET_CONFIG] set while running: " + ", ".join(pairs)
     if do in ("restart", "report"):
-        verb = "restart" if do == "restart" else "waits for a restart of"
+        verb = "[UNIT_RESTART] restart" if do == "restart" else "[REDIS_RESTART_PENDING] waits for a restart of"
         return f"{verb} {step['unit']}: {', '.join(step['why'])}" + (
             ", its keys kept in a snapshot" if "carry" in step else ""
         )
     if do == "replicate":
-        return f"replicate {step['of']} (was {step['have']})"
+        return f"[REDIS_ATTACH_REPLICA] replicate {step['of']} (was {step['have']})"
     if do == "switch over":
-        return "switch over to a replica"
+        return "[REDIS_SWITCH_OVER] switch over to a replica"
     if do in (*DOORS, *USERS):
         return {**DOORS, **USERS}[do].format(**step)
     if do == "certificate":
-        return f"install a new certificate: {step['why'][0]}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {text_of(step['why'][0])}"
     if do == "client certificate":
-        return f"give the programs of the machine a certificate: {step['why'][0]}"
+        return (
+            "[TLS_INSTALL_CLIENT_CERTIFICATE] give the programs of the machine a certificate: "
+            f"{text_of(step['why'][0])}"
+        )
     if do == "append only":
-        return f"switch appendonly to {step['to']} while running, keeping every key"
+        return f"[REDIS_SWITCH_AOF] switch appendonly to {step['to']} while running, keeping every key"
     if do == "kernel":
-        return f"set {step['name']}: {step['have']} -> {step['want']}"
+        return f"[HOST_SET_KERNEL_PARAMETER] set {step['name']}: {step['have']} -> {step['want']}"
     if do == "write" and step.get("replicaof"):
-        return f"write {step['path']}, a replica of {step['replicaof']}"
+        return f"[FILE_WRITE] write {step['path']}, a replica of {step['replicaof']}"
     if do == "write" and "appendonly" in step:
-        return f"write {step['path']}, appendonly still {step['appendonly']}"
-    return " ".join([do, *[step[key] for key in ("path", "unit") if key in step]])
+        return f"[FILE_WRITE] write {step['path']}, appendonly still {step['appendonly']}"
+    return FILES_AND_UNITS[do].format(**step)
 
 
 def notes(want: Want, have: Have) -> list[str]:
@@ -60,7 +72,8 @@ def notes(want: Want, have: Have) -> list[str]:
     if not have["container"]:
         return have["risks"]
     return have["risks"] + [
-        f"{name} is {have['kernel'].get(name, 'not readable')} and should be {value}: "
+        f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and "
+        f"should be {value}: "
         "set it on the machine that runs this container"
         for name, value in want["kernel"].items()
         if not kernel.enough(name, have["kernel"].get(name, "0"), value)

@@ -41,6 +41,7 @@ def _lets_in(address, port):
 
 def _sentence(node):
     return (
-        f"redis_tls: {node['address']} port {node['port']} cannot be reached from here, and its plain port can; open "
+        f"[TLS_PORT_UNREACHABLE] redis_tls: {node['address']} port {node['port']} cannot be reached from "
+        "here, and its plain port can; open "
         "it between the hosts of the deployment (a firewall), or write another redis_tls_port"
     )

@@ -1,5 +1,6 @@
 """What is not whole of an instance, a Sentinel, a deployment: pure, from what a run observes anyway."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import contract as redis_cluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
@@ -16,12 +17,12 @@ def of_instance(want: Want, have: Have) -> dict[str, list[str]]:
     """Return {instance: [sentence], deployment: [sentence]}: of this instance alone, and of the whole as it sees it."""
     own = []
     if have["version"] and have["running"] is None:
-        own.append(f"{want['unit']} does not run")
+        own.append(f"[UNIT_NOT_RUNNING] {want['unit']} does not run")
     own += [
-        f"the server could not write its data to disk ({name} is {value}); its log says why"
+        f"[REDIS_PERSISTENCE_FAILED] the server could not write its data to disk ({name} is {value}); its log says why"
         for name, value in have["unsaved"].items()
     ]
-    own += [f"the server answers at {address} without a password" for address in have["open"]]
+    own += [f"[REDIS_AUTH_DISABLED] the server answers at {address} without a password" for address in have["open"]]
     return {"instance": own, "deployment": _of_deployment(want["deployment"], have)}
 
 
@@ -33,7 +34,7 @@ def _of_deployment(deployment: Deployment, have: Have) -> list[str]:
     if not deployment or not decision or seen is None or have["running"] is None:
         return []
     if not decision.settled or decision.primary is None:
-        return [decision.why]
+        return [with_default("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
     # a replica that is behind for a moment is no fault
     return redis_topology.out_of_sync(deployment, seen, decision.primary, behind=float("inf"))
 
@@ -41,21 +42,31 @@ def _of_deployment(deployment: Deployment, have: Have) -> list[str]:
 def of_sentinel(want, have):
     """Return {deployment: [sentence]} of the deployments that are not well for this Sentinel."""
     if have["version"] and have["running_version"] is None:
-        return {each["name"]: [f"{want['unit']} does not run"] for each in want["deployments"]}
+        return {each["name"]: [f"[UNIT_NOT_RUNNING] {want['unit']} does not run"] for each in want["deployments"]}
     found = {}
     for each in want["deployments"]:
         name = each["name"]
         if name not in have["monitors"] or have["running_version"] is None:
             continue
         lost = [flag for flag in have["flags"].get(name, []) if flag in LOST]
-        problems = [f"its Sentinel answers at {address} without a password" for address in have["open"]]
-        problems += [f"its Sentinel does not reach the primary ({', '.join(lost)})"] if lost else []
+        problems = [
+            f"[SENTINEL_AUTH_DISABLED] its Sentinel answers at {address} without a password" for address in have["open"]
+        ]
+        problems += (
+            [f"[SENTINEL_PRIMARY_UNREACHABLE] its Sentinel does not reach the primary ({', '.join(lost)})"]
+            if lost
+            else []
+        )
         problems += [
-            f"its Sentinel does not reach the {kind.replace('sentinel', 'Sentinel')} at {endpoint}"
+            f"[SENTINEL_REPLICA_UNREACHABLE] its Sentinel does not reach the replica at {endpoint}"
+            if kind == "replica"
+            else f"[SENTINEL_PEER_UNREACHABLE] its Sentinel does not reach the Sentinel at {endpoint}"
             for kind, endpoints in have["lost"].get(name, {}).items()
             for endpoint in endpoints
             if endpoint in have["expected"][name][kind]
         ]
         quorum = have["quorum"].get(name, "")
-        found[name] = problems + ([f"its Sentinel has no quorum, nobody would fail over ({quorum})"] if quorum else [])
+        found[name] = problems + (
+            [f"[SENTINEL_NO_QUORUM] its Sentinel has no quorum, nobody would fail over ({quorum})"] if quorum else []
+        )
     return {name: problems for name, problems in found.items() if problems}

@@ -131,7 +131,7 @@ def unreachable(want: Want) -> list[str]:
     """Return why the server could not reach its data or its log, as sentences: a folder on the way is closed to it."""
     found = {variable: redis_conf.value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
     return [
-        f"{variable}: {text}; let it pass (chmod o+x), or write another path"
+        f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; let it pass (chmod o+x), or write another path"
         for variable, path in found.items()
         if path and (text := folders.closed_to(path, redis_server.USER))
     ]
@@ -167,7 +167,8 @@ def _observe_server(want: Want, have: Have, text, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"port {want['port']} is served by process {info['process_id']}, which is not {want['unit']}"
+            f"[REDIS_WRONG_PROCESS] port {want['port']} is served by process {info['process_id']}, which is "
+            f"not {want['unit']}"
         )
     databases = {
         int(name[2:]): value["keys"] for name, value in info.items() if name.startswith("db") and name[2:].isdigit()

@@ -191,7 +191,8 @@ def _refuse_moved_data(wanted, present, holds):
             continue
         if holds and before not in (None, "", wanted.get(name)):
             raise LosesData(
-                f"{variable} is {wanted.get(name)}, and the data lies under {name} {before}: a restart would start "
+                f"[REDIS_DATA_PATH_CHANGED] {variable} is {wanted.get(name)}, and the data lies under {name} "
+                f"{before}: a restart would start "
                 f"empty. Move the data while the server is stopped, or write {before}."
             )
 
@@ -202,6 +203,7 @@ def _refuse_lost_databases(drift, have: Have):
     used = max(have["databases"], default=-1) + 1
     if int(drift["databases"][1]) < used:
         raise LosesData(
-            f"databases is {drift['databases'][1]} in redis_config, and database {used - 1} holds keys: the server "
+            f"[REDIS_DATABASE_HAS_KEYS] databases is {drift['databases'][1]} in redis_config, and database "
+            f"{used - 1} holds keys: the server "
             f"could not start with them. Write at least {used}, or empty that database first."
         )

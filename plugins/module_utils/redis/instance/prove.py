@@ -5,6 +5,7 @@ A connection is {as, address, port, user, password, words}: who opens it, where,
 
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -76,7 +77,10 @@ def prove(connections, patience=PATIENCE):
         closed = _closed([connection for connection, _why in closed])
     if closed:
         sentences = "; ".join(_sentence(*each) for each in closed)
-        raise Refused(f"The change is made, and a connection that the deployment lives on is refused: {sentences}")
+        raise Refused(
+            "[REDIS_CONNECTION_CHECK_FAILED] The change is made, and a connection that the deployment lives "
+            f"on is refused: {sentences}"
+        )
 
 
 def closed_now(want, have):
@@ -85,7 +89,10 @@ def closed_now(want, have):
         return []
     seen = have["seen"]["nodes"] if have["seen"] else {}
     hosts = [node["host"] for node in (want["deployment"] or {"nodes": []})["nodes"] if _answers(seen, node)]
-    return [f"a new connection is refused {_sentence(*each)}" for each in _closed(of_instance(want, have, hosts))]
+    return [
+        f"[REDIS_NEW_CONNECTION_REFUSED] a new connection is refused {_sentence(*each)}"
+        for each in _closed(of_instance(want, have, hosts))
+    ]
 
 
 def _answers(seen, node):
@@ -107,7 +114,7 @@ def sentinel(want, observe):
     began = time.monotonic()
     while True:
         health = redis_health.of_sentinel(want, observe())
-        lacks = [f"{name}: {text}" for name in complete for text in health.get(name, [])]
+        lacks = [with_context(name, text) for name in complete for text in health.get(name, [])]
         # what takes no part, or has failed in this run, may be down
         if not health or time.monotonic() > began + (QUORATE if lacks else PATIENCE):
             return health, lacks

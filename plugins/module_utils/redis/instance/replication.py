@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -27,7 +28,9 @@ def follow(want: Want, have: Have) -> str | None:
     if decision.primary is None:
         if runs or have["replicaof"] is not None:
             return None
-        raise Refused(f"{decision.why}, so it is not known whom this instance should follow.")
+        raise Refused(
+            f"[REDIS_PRIMARY_UNKNOWN] {text_of(decision.why)}, so it is not known whom this instance should follow."
+        )
     if decision.primary == me:
         _refuse_empty_primary(have, deployment)
         return ""
@@ -67,7 +70,8 @@ def _refuse_empty_primary(have: Have, deployment: Deployment):
     if others:
         host = max(others, key=lambda name: others[name])
         raise LosesData(
-            f"This instance is primary of {deployment['name']} and would start empty, and its replicas would drop "
+            f"[REDIS_PRIMARY_WOULD_START_EMPTY] This instance is primary of {deployment['name']} and would "
+            "start empty, and its replicas would drop "
             f"their keys ({host} holds {others[host]}): make {host} primary (REPLICAOF NO ONE) and run again."
         )
 
@@ -85,12 +89,14 @@ def _refuse_lost_keys(have: Have, deployment: Deployment, primary):
         return
     if not primary_state["answers"]:
         raise Refused(
-            f"It holds {state['keys']} keys, and {host}, whose replica it would be, does not answer "
+            f"[REDIS_REPLICA_KEYS_UNVERIFIED] It holds {state['keys']} keys, and {host}, whose replica it "
+            "would be, does not answer "
             f"({primary_state['why']}): whether {host} has them too is not known. Run again when it answers."
         )
     if state["history"][0] in primary_state["history"] and state["offset"] <= primary_state["shared"]:
         return
     raise LosesData(
-        f"It holds {state['keys']} keys, which joining {deployment['name']} as a replica of {host} would replace. "
+        f"[REDIS_REPLICA_HAS_KEYS] It holds {state['keys']} keys, which joining {deployment['name']} as a "
+        f"replica of {host} would replace. "
         "Empty it (FLUSHALL) if they may go, or take it out of the group."
     )
