@@ -30,6 +30,12 @@ def problems(deployments, name, to):
         return
     hosts = [node["host"] for node in deployments[name]["nodes"]]
     if not to and modes.of_deployment(deployments[name]).has_slots:
-        yield f"redis_failover_to: is missing; {name} has a primary for each shard: write the replica that takes over"
+        yield (
+            f"[VAR_MISSING] redis_failover_to: is missing; {name} has a primary for each shard: write the replica "
+            "that takes over"
+        )
     if to and to not in hosts:
-        yield f"redis_failover_to: {to} is no host of {name}; write one of {', '.join(hosts)}, or none for the best"
+        yield (
+            f"[SWITCHOVER_UNKNOWN_TARGET] redis_failover_to: {to} is no host of {name}; write one of "
+            f"{', '.join(hosts)}, or none for the best"
+        )

@@ -5,6 +5,12 @@ import os
 import signal
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+    code_of,
+    text_of,
+    with_context,
+    with_default,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -97,7 +103,7 @@ SPEC = {
 
 def stopped(number, _frame):
     """A run that is told to end puts back what it changed."""
-    raise Failed(f"the run was ended by {signal.Signals(number).name}")
+    raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was ended by {signal.Signals(number).name}")
 
 
 def run(module):
@@ -106,7 +112,10 @@ def run(module):
     endpoints = {host: endpoint for endpoint, host in hosts.items()}
     to = module.params["to"]
     if to and to not in endpoints:
-        raise Refused(f"{to} is no instance of {deployment['name']}; these are: {', '.join(endpoints)}")
+        raise Refused(
+            f"[SWITCHOVER_UNKNOWN_TARGET] {to} is no instance of {deployment['name']}; these are: "
+            f"{', '.join(endpoints)}"
+        )
     servers = Servers(deployment, [module.params["password"]], module.params["sentinel_password"])
     have, steps = servers.ready(endpoints.get(to))
     sentences = [describe(step, hosts) for step in steps]
@@ -142,8 +151,9 @@ def run_shard(module):
 
 
 def sentence(error):
-    text = str(error)
-    return text[:1].upper() + text[1:] + "."
+    message = with_default("[SWITCHOVER_FAILED]", error)
+    text = text_of(message)
+    return f"[{code_of(message)}] {text[:1].upper()}{text[1:]}."
 
 
 def main():
@@ -154,7 +164,7 @@ def main():
     try:
         (run_shard if modes.of_deployment(module.params["deployment"]).has_slots else run)(module)
     except (Refused, Failed) as error:
-        module.fail_json(msg=f"No switchover, and nothing was changed: {error}.", steps=[])
+        module.fail_json(msg=sentence(with_context("No switchover, and nothing was changed", error)), steps=[])
     except (TimeoutError, *ERRORS) as error:
         module.fail_json(msg=sentence(error), steps=[])
 

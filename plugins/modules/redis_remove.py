@@ -4,6 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -74,10 +75,10 @@ def main():
         alone: Want = {**want, "deployment": {}}
         converge(module, steps, each(apply, describe), lambda: plan(alone, observe(alone)), describe, {"steps": []})
     except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[REDIS_REMOVAL_FAILED]", error))
     suffix = ".removed" if have["membership"] else ""
     kept = [path + suffix for path in have["data"] if not want["data"]]
-    notes = [f"the data stays: {', '.join(kept)}"] if kept else []
+    notes = [f"[REDIS_DATA_KEPT] the data stays: {', '.join(kept)}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes)
 
 

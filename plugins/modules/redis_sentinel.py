@@ -6,6 +6,7 @@ import typing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import each, settled
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
@@ -149,7 +150,10 @@ def take(module, want: Want):
 def prove(module, want: Want):
     health, left = redis_prove.sentinel(want, lambda: redis_sentinel_state.observe(want, redis_server.Link()))
     if left:
-        module.fail_json(msg=f"The run leaves a deployment that is not whole. {'; '.join(left)}", health=health)
+        module.fail_json(
+            msg=f"[SENTINEL_DEPLOYMENT_DEGRADED] The run leaves a deployment that is not whole. {'; '.join(left)}",
+            health=health,
+        )
     module.exit_json(changed=False, health=health)
 
 
@@ -163,11 +167,14 @@ def main():
         take(module, want)
     except redis_server.WrongPassword as error:
         module.fail_json(
-            msg=f"The Sentinel of {want['unit']} refuses the passwords of the inventory and of its file ({error}). "
-            "Write the password it has into redis_sentinel_password, run, and change it from there."
+            msg=(
+                f"[SENTINEL_PASSWORD_REJECTED] The Sentinel of {want['unit']} refuses the passwords of the inventory "
+                f"and of its file ({error}). Write the password it has into redis_sentinel_password, run, and change "
+                "it from there."
+            )
         )
     except FAILURES as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=with_default("[SENTINEL_CONFIGURATION_FAILED]", error))
 
 
 if __name__ == "__main__":

@@ -51,8 +51,9 @@ def _refuse_between_steps(deployment: Deployment, conf):
     present = redis_tls.level({name: redis_conf.value(conf, name, "0") for name in names} if conf else {})
     if present and present != deployment.get("tls", present):
         raise Refused(
-            f"redis_tls: {deployment['name']} is on its way (it is {present}, and is to be {deployment['tls']}). "
-            "Nothing was removed; run playbooks/redis.yml until it says no more of that, then this again."
+            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is on its way (it is {present}, and is to "
+            f"be {deployment['tls']}). Nothing was removed; run playbooks/redis.yml until it says no more of that, "
+            "then this again."
         )
 
 

@@ -4,6 +4,14 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
 
+ACTIONS = {
+    "stop": "[UNIT_STOP] stop",
+    "disable": "[UNIT_DISABLE] disable",
+    "set aside": "[FILE_RENAME] set aside",
+    "delete": "[FILE_REMOVE] delete",
+    "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+}
+
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps, in order."""
@@ -14,18 +22,18 @@ def plan(want: Want, have: Have) -> list[Step]:
         if decision.primary == want["deployment"]["me"]:
             name = want["deployment"]["name"]
             raise Refused(
-                f"It is the primary of {name}. Make another one primary first: "
+                f"[REDIS_REMOVAL_IS_PRIMARY] It is the primary of {name}. Make another one primary first: "
                 f"ansible-playbook playbooks/redis_failover.yml -e redis_failover={name}"
             )
     if have["serves"] is None and have["unit"]["active"] == "active":
         raise Refused(
-            f"It runs and does not say what it serves of {want['deployment']['name']}: it may still load its data. "
-            "Nothing was removed; run again when it answers."
+            f"[CLUSTER_NODE_SLOTS_UNKNOWN] It runs and does not say what it serves of {want['deployment']['name']}: "
+            "it may still load its data. Nothing was removed; run again when it answers."
         )
     if have["serves"]:
         raise Refused(
-            f"It serves {redis_slots.shown(have['serves'])} of {want['deployment']['name']}. Nothing was removed; run "
-            "again, which moves them first."
+            f"[CLUSTER_NODE_HAS_SLOTS] It serves {redis_slots.shown(have['serves'])} of {want['deployment']['name']}. "
+            "Nothing was removed; run again, which moves them first."
         )
     steps: list[Step] = []
     if have["unit"]["active"] not in ("inactive", "failed"):
@@ -43,4 +51,4 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def describe(step: Step) -> str:
-    return f"{step['do']} {step['what']}".strip()
+    return f"{ACTIONS[step['do']]} {step['what']}".strip()

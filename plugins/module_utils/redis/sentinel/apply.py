@@ -152,5 +152,7 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     until = time.monotonic() + 20
     while any(quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:
-            raise RuntimeError("after 20 s it still does not reach enough other Sentinels for a failover")
+            raise RuntimeError(
+                "[SENTINEL_QUORUM_TIMEOUT] after 20 s it still does not reach enough other Sentinels for a failover"
+            )
         time.sleep(0.2)

@@ -6,6 +6,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PASSWORD, strangers
 
+UNKNOWN_MEMBER = {
+    "replica": "[SENTINEL_UNKNOWN_REPLICA] the Sentinel knows a replica",
+    "sentinel": "[SENTINEL_UNKNOWN_PEER] the Sentinel knows a Sentinel",
+}
+
 
 def because(why: list[Reason]) -> str:
     """Return reasons of a restart."""
@@ -30,37 +35,45 @@ def describe(step: Step) -> str:
             f"{of}{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
             for name, value in step["want"].items()
         ]
-        return "set while running: " + ", ".join(pairs)
+        return "[SENTINEL_SET_CONFIG] set while running: " + ", ".join(pairs)
     if do in USERS:
         return USERS[do].format(**step)
     if do == "certificate":
-        return f"install a new certificate: {because(step['why'])}"
+        return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {because(step['why'])}"
     if do == "client certificate":
-        return f"give the programs of the machine a certificate: {because(step['why'])}"
+        return (
+            f"[TLS_INSTALL_CLIENT_CERTIFICATE] give the programs of the machine a certificate: {because(step['why'])}"
+        )
     if do == "monitor":
-        return _monitored(step)
+        return f"[SENTINEL_ADD_MONITOR] {_monitored(step)}"
     if do == "forget":
-        return f"make the Sentinel forget {', '.join(step['endpoints'])} of {step['name']}"
+        return f"[SENTINEL_RESET_MONITOR] make the Sentinel forget {', '.join(step['endpoints'])} of {step['name']}"
     if do == "unmonitor":
-        return f"remove the monitor {step['name']}"
+        return f"[SENTINEL_REMOVE_MONITOR] remove the monitor {step['name']}"
     if do == "restart":
-        return f"restart {step['unit']}: {because(step['why'])}"
+        return f"[UNIT_RESTART] restart {step['unit']}: {because(step['why'])}"
     if do == "edit":
-        return f"edit {step['path']}: {because(step['why'])}"
+        return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {because(step['why'])}"
     if do == "write" and "monitors" in step:
-        return ": ".join([f"write {step['path']}", "; ".join(map(_monitored, step["monitors"]))]).removesuffix(": ")
+        monitors = "; ".join(map(_monitored, step["monitors"]))
+        return f"[FILE_WRITE] write {step['path']}: {monitors}".removesuffix(": ")
     sentences = {
-        "accept": "accept the new password of the Sentinel beside the old one",
-        "accept only": "accept no other password of the Sentinel than the present one",
-        "attributes": f"set owner and mode of {step.get('path')}",
-        "flush": f"make the Sentinel write {step.get('path')}",
+        "accept": "[SENTINEL_ADD_PASSWORD] accept the new password of the Sentinel beside the old one",
+        "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] accept no other password of the Sentinel than the present one",
+        "attributes": f"[FILE_SET_PERMISSIONS] set owner and mode of {step.get('path')}",
+        "flush": f"[SENTINEL_FLUSH_CONFIG] make the Sentinel write {step.get('path')}",
+        "write": f"[FILE_WRITE] write {step.get('path')}",
+        "remove": f"[FILE_REMOVE] remove {step.get('path')}",
+        "reload units": "[UNIT_DAEMON_RELOAD] reload units",
+        "enable": f"[UNIT_ENABLE] enable {step.get('unit')}",
+        "start": f"[UNIT_START] start {step.get('unit')}",
     }
-    return sentences.get(do) or " ".join([do, *[step[key] for key in ("path", "unit") if key in step]])
+    return sentences[do]
 
 
 def waiting(step: Step) -> str:
     """Return a restart that is left to a later phase as one line."""
-    return f"waits for a restart of {step['unit']}: {because(step['why'])}"
+    return f"[SENTINEL_RESTART_PENDING] waits for a restart of {step['unit']}: {because(step['why'])}"
 
 
 def forgets(steps: list[Step]) -> bool:
@@ -74,12 +87,14 @@ def notes(want: Want, have: Have) -> list[str]:
     found = []
     version = have["running_version"] or have["version"]
     if not conf.live(version):
-        found += [f"a Sentinel of Redis {version} has no users: no login for {user['name']}" for user in want["users"]]
+        found += [
+            f"[SENTINEL_ACL_UNSUPPORTED] a Sentinel of Redis {version} has no users: no login for {user['name']}"
+            for user in want["users"]
+        ]
     for each in want["deployments"]:
         for kind, endpoints in strangers(each, have).items():
             found += [
-                f"the Sentinel knows a {kind.replace('sentinel', 'Sentinel')} {endpoint} of {each['name']}, "
-                "which the inventory lacks"
+                f"{UNKNOWN_MEMBER[kind]} {endpoint} of {each['name']}, which the inventory lacks"
                 for endpoint in endpoints
             ]
     return found

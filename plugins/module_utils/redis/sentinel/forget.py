@@ -15,7 +15,10 @@ def forget(client, name, expected_replicas, expected_sentinels, seconds=30):
     """
     before = _master(client, name)
     if before["trouble"]:
-        raise RuntimeError(f"{name} is not reset: its primary {before['endpoint']} is {', '.join(before['trouble'])}")
+        raise RuntimeError(
+            f"[SENTINEL_RESET_UNSAFE] {name} is not reset: its primary {before['endpoint']} is "
+            f"{', '.join(before['trouble'])}"
+        )
     client.execute_command("SENTINEL", "RESET", name)
     until = time.monotonic() + seconds
     while True:
@@ -23,7 +26,7 @@ def forget(client, name, expected_replicas, expected_sentinels, seconds=30):
         if not wrong:
             return
         if time.monotonic() > until:
-            raise TimeoutError(f"{seconds} s after its reset the Sentinel {'; '.join(wrong)}")
+            raise TimeoutError(f"[SENTINEL_RESET_TIMEOUT] {seconds} s after its reset the Sentinel {'; '.join(wrong)}")
         time.sleep(0.5)
 
 

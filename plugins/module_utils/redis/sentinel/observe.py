@@ -4,6 +4,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host import names as host_names
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
@@ -113,7 +114,9 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
     client = reach(want, reported)
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
-        raise ConnectionError(f"process {info['process_id']} answers in place of {want['unit']}")
+        raise ConnectionError(
+            f"[SENTINEL_WRONG_PROCESS] process {info['process_id']} answers in place of {want['unit']}"
+        )
     link.client = client
     have["running_version"] = info["redis_version"]
     addresses = conf.read(want["conf"]["content"])["settings"]["bind"]
@@ -140,7 +143,7 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
             for kind, endpoints in others.items()
         }
         if "failover_in_progress" in have["flags"][name]:
-            have["blocked"][name] = f"a failover of {name} is in progress"
+            have["blocked"][name] = f"[SENTINEL_FAILOVER_IN_PROGRESS] a failover of {name} is in progress"
 
 
 def quorum(client, name):
@@ -202,26 +205,28 @@ def settle(want: Want, have: Have, names, seconds=30):
         flags_of_all = [state["flags"] for state in seen["sentinels"].values()]
         if any("failover_in_progress" in each for each in flags_of_all):
             have["blocked"][each["name"]] = (
-                f"A failover of {each['name']} is in progress, and after {seconds} s it is not over: "
-                "its monitor is left as it is. Run again when it is over."
+                f"[SENTINEL_FAILOVER_IN_PROGRESS] A failover of {each['name']} is in progress, and after {seconds} s "
+                "it is not over: its monitor is left as it is. Run again when it is over."
             )
         else:
             have["blocked"].pop(each["name"], None)
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
-            have["unknown"][each["name"]] = f"The monitor of {each['name']} is not added: {decision.why}."
+            have["unknown"][each["name"]] = (
+                f"[SENTINEL_PRIMARY_UNKNOWN] The monitor of {each['name']} is not added: {text_of(decision.why)}."
+            )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (
-                f"The monitor of {each['name']} is not added: its primary {decision.primary} does not answer "
-                f"({state['why']})."
+                f"[SENTINEL_PRIMARY_UNREACHABLE] The monitor of {each['name']} is not added: its primary "
+                f"{decision.primary} does not answer ({state['why']})."
             )
         else:
             have["primaries"][each["name"]] = decision.primary
         there = have["monitors"].get(each["name"], {})
         if "ip" in there and not want["check"] and not _lets_in(each, there):
             have["blocked"][each["name"]] = (
-                f"{each['name']} does not take the password by which Sentinels are to log in, so that its monitor is "
-                "left as it is. Run without --limit: the instances take it first."
+                f"[SENTINEL_AUTH_PASS_REJECTED] {each['name']} does not take the password by which Sentinels are to "
+                "log in, so that its monitor is left as it is. Run without --limit: the instances take it first."
             )
 
 

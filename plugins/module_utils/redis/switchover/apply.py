@@ -19,6 +19,7 @@ with Redis 6.0         the primary refuses writes from `close` on, until the nex
 import time
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
@@ -42,7 +43,7 @@ def switch(deployment: Deployment, passwords, sentinel_password, target=None, re
     try:
         have, steps = servers.ready(target)
     except (Refused, *ERRORS) as error:
-        raise Failed(str(error)) from error
+        raise Failed(with_default("[SWITCHOVER_FAILED]", error)) from error
     return take(servers, steps, have, report)
 
 
@@ -58,8 +59,12 @@ def take(servers, steps: list[Step], have: Have, report):
         if not isinstance(error, (Failed, RuntimeError, *ERRORS)):
             raise
         names = servers.hosts
-        end = f"{names.get(run.new, run.new)} is primary now" if run.new else "everything is as before"
-        raise Failed("; ".join([str(error), *left, end])) from error
+        end = (
+            f"[SWITCHOVER_PRIMARY_CHANGED] {names.get(run.new, run.new)} is primary now"
+            if run.new
+            else "[SWITCHOVER_PRIMARY_UNCHANGED] everything is as before"
+        )
+        raise Failed("; ".join([with_default("[SWITCHOVER_FAILED]", error), *left, end])) from error
     return run.new or have["primary"]
 
 
@@ -81,7 +86,7 @@ class Run(TemporaryChanges):
         self.servers.sentinel(step["by"], "FAILOVER", self.servers.deployment["name"])
         self._outcome()
         if not self.new:
-            raise Failed("the Sentinel gave the failover up, and its log says why")
+            raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel gave the failover up, and its log says why")
 
     def _outcome(self):
         """Wait until the failover has ended. While it may still complete, writes stay where they are."""
@@ -143,7 +148,7 @@ class Run(TemporaryChanges):
         self.require_replicas(endpoint, 1)
         self.servers.together(endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
         if self.servers.state(endpoint)["role"] != "primary":
-            raise Failed(f"{self.hosts[endpoint]} did not become primary")
+            raise Failed(f"[SWITCHOVER_PROMOTION_FAILED] {self.hosts[endpoint]} did not become primary")
 
     def follow(self, step):
         endpoint = step["endpoint"]
@@ -201,7 +206,8 @@ class Run(TemporaryChanges):
             if decision.settled and decision.primary == primary and not problems:
                 return
             if time.monotonic() > until:
-                raise Failed("; ".join(problems or [decision.why]) + f" after {IN_SYNC} s")
+                reasons = "; ".join(problems or [decision.why])
+                raise Failed(with_default("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {IN_SYNC} s"))
             time.sleep(0.1)
 
     # -- and where a step fails
@@ -214,7 +220,7 @@ class Run(TemporaryChanges):
             try:
                 function(*args)
             except (Failed, RuntimeError, *ERRORS) as error:
-                left.append(f"{what} failed ({error}), and the next run takes it up")
+                left.append(f"[SWITCHOVER_ROLLBACK_FAILED] {what} failed ({error}), and the next run takes it up")
 
         if self.waiting:
             attempt("waiting for the end of the failover", self._outcome)

@@ -81,7 +81,10 @@ class TemporaryChanges:
                 return
             if time.monotonic() > until:
                 name = self.servers.sentinels[step["by"]]
-                raise Failed(f"the Sentinel of {name} does not see the priorities after {REFRESH} s")
+                raise Failed(
+                    f"[SWITCHOVER_PRIORITY_TIMEOUT] the Sentinel of {name} does not see the priorities after "
+                    f"{REFRESH} s"
+                )
             time.sleep(0.1)
 
     # -- no writes
@@ -123,7 +126,7 @@ class TemporaryChanges:
     def _wait_caught_up(self, replicas):
         primary_state, until = self.servers.state(self.old), time.monotonic() + CATCH_UP
         if primary_state["role"] != "primary":
-            raise Failed(f"{self.hosts[self.old]} is no longer primary")
+            raise Failed(f"[SWITCHOVER_PRIMARY_DEMOTED] {self.hosts[self.old]} is no longer primary")
         for endpoint in replicas:
             while True:
                 state = self.servers.state(endpoint)
@@ -132,7 +135,7 @@ class TemporaryChanges:
                     break
                 if time.monotonic() > until:
                     lag = f"{self.hosts[endpoint]} is {behind} bytes behind {self.hosts[self.old]}"
-                    raise Failed(f"{lag} {CATCH_UP:.0f} s after the pause")
+                    raise Failed(f"[SWITCHOVER_CATCH_UP_TIMEOUT] {lag} {CATCH_UP:.0f} s after the pause")
                 time.sleep(TICK)
 
 

@@ -1,5 +1,6 @@
 """What a planned switchover does, in which order, and when it is refused: pure, so each decision is a test case."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -22,11 +23,13 @@ def plan(want: Want, have: Have) -> list[Step]:
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
     hosts = redis_topology.names(deployment)
     if target is not None and target not in hosts:
-        raise Refused(f"{target} is no instance of {deployment['name']}; these are: {', '.join(hosts.values())}")
-    if primary is None or not have["settled"]:
-        raise Refused(f"{have['why']}; run again when it is over" if not have["settled"] else have["why"])
-    if primary not in hosts:
-        raise Refused(have["why"])
+        raise Refused(
+            f"[SWITCHOVER_UNKNOWN_TARGET] {target} is no instance of {deployment['name']}; these are: "
+            f"{', '.join(hosts.values())}"
+        )
+    if primary is None or primary not in hosts or not have["settled"]:
+        why = with_default("[SWITCHOVER_PRIMARY_UNKNOWN]", have["why"])
+        raise Refused(why if have["settled"] else f"{why}; run again when it is over")
     steps = _leftovers(deployment, have, primary)
     # one that was left paused is no longer in line
     strayed = {step["endpoint"] for step in steps if step["do"] in ("follow", "restore")} - {primary}
@@ -43,9 +46,12 @@ def plan(want: Want, have: Have) -> list[Step]:
     }
     candidates = [endpoint for endpoint in hosts if priorities.get(endpoint)]
     if target and target not in candidates:
-        raise Refused(f"{hosts[target]} has replica-priority 0, which means that it is never to be primary")
+        raise Refused(
+            f"[SWITCHOVER_TARGET_PRIORITY_ZERO] {hosts[target]} has replica-priority 0, which means that it is never "
+            "to be primary"
+        )
     if not candidates:
-        raise Refused(f"{deployment['name']} has no replica that may become primary")
+        raise Refused(f"[SWITCHOVER_NO_CANDIDATE] {deployment['name']} has no replica that may become primary")
     if modes.of_deployment(deployment).has_sentinels:
         return steps + _by_sentinel(deployment, target, have, primary, candidates, priorities)
     best = target or min(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
@@ -76,8 +82,8 @@ def _follow_again(deployment: Deployment, have: Have, endpoint, primary: str) ->
         return [{"do": "follow", "endpoint": endpoint, "of": primary}]
     hosts = redis_topology.names(deployment)
     raise Refused(
-        f"{hosts[endpoint]} is not a replica of {hosts[primary]} and may hold writes of its own; "
-        "playbooks/site.yml joins an instance"
+        f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold writes "
+        "of its own; playbooks/site.yml joins an instance"
     )
 
 
@@ -158,25 +164,26 @@ def _coordinator(deployment: Deployment, have: Have, needed):
         state, name = have["sentinels"][endpoint], f"the Sentinel of {sentinel['host']}"
         unseen = [hosts[each] for each in needed if not _good(state.get("knows", {}).get(each))]
         if not state["answers"]:
-            problems.append(f"{name} does not answer ({state['why']})")
+            problems.append(f"[SENTINEL_UNREACHABLE] {name} does not answer ({state['why']})")
         elif state["primary"] != have["primary"]:
-            problems.append(f"{name} does not watch {deployment['name']}")
+            problems.append(f"[SENTINEL_MONITOR_MISSING] {name} does not watch {deployment['name']}")
         elif state["quorum"]:
-            problems.append(f"{name} says: {state['quorum']}")
+            problems.append(f"[SENTINEL_NO_QUORUM] {name} says: {state['quorum']}")
         elif state["tilt"]:
             problems.append(
-                f"{name} is in TILT mode, since its clock or its machine stood still, and acts again in 30 s"
+                f"[SENTINEL_TILT_MODE] {name} is in TILT mode, since its clock or its machine stood still, and acts "
+                "again in 30 s"
             )
         elif strangers := [each for each, seen in state["knows"].items() if each not in hosts and _good(seen)]:
             problems.append(
-                f"{name} could choose {', '.join(strangers)}, a replica that the inventory lacks: stop its server and "
-                "make the Sentinels forget it, or add its host"
+                f"[SENTINEL_UNKNOWN_REPLICA] {name} could choose {', '.join(strangers)}, a replica that the inventory "
+                "lacks: stop its server and make the Sentinels forget it, or add its host"
             )
         elif unseen:
-            problems.append(f"{name} does not see {', '.join(unseen)} as a good replica")
+            problems.append(f"[SENTINEL_REPLICA_UNREACHABLE] {name} does not see {', '.join(unseen)} as a good replica")
         else:
             return endpoint
-    raise NotYet("no Sentinel can take the switchover: " + "; ".join(problems))
+    raise NotYet("[SWITCHOVER_NO_USABLE_SENTINEL] no Sentinel can take the switchover: " + "; ".join(problems))
 
 
 def _good(seen):
@@ -188,23 +195,30 @@ def describe(step: Step, hosts, took=None) -> str:
     host, among = hosts.get(step.get("endpoint")), [hosts[each] for each in step.get("among", [])]
     if step["do"] == "prefer":
         return (
-            f"set replica-priority of {host} to {step['to']} for now, so that the Sentinels choose {hosts[step['for']]}"
+            f"[SWITCHOVER_DEPRIORITIZE_REPLICA] set replica-priority of {host} to {step['to']} for now, so that the "
+            f"Sentinels choose {hosts[step['for']]}"
         )
     if step["do"] == "lower":
-        return f"set replica-priority of {host} back to {step['to']}"
+        return f"[SWITCHOVER_RESTORE_PRIORITY] set replica-priority of {host} back to {step['to']}"
     if step["do"] == "restore":
-        return f"set {step['setting']} of {host} back to {step['to']}"
+        return f"[SWITCHOVER_RESTORE_SETTING] set {step['setting']} of {host} back to {step['to']}"
     if step["do"] == "fail over":
-        return f"fail over to {among[0] if len(among) == 1 else 'the best of ' + ', '.join(among)}"
+        return (
+            "[SWITCHOVER_START_FAILOVER] fail over to "
+            f"{among[0] if len(among) == 1 else 'the best of ' + ', '.join(among)}"
+        )
     if step["do"] == "follow":
-        return f"make {host} a replica of {hosts.get(step['of'], 'the new primary')}"
+        return f"[SWITCHOVER_ATTACH_REPLICA] make {host} a replica of {hosts.get(step['of'], 'the new primary')}"
     if step["do"] == "resume":
-        return "let writes go on" + (f" after {took:.1f} s" if took is not None else "")
+        return "[SWITCHOVER_RESUME_WRITES] let writes go on" + (f" after {took:.1f} s" if took is not None else "")
     return {
-        "wait_priorities": "wait until the Sentinels know these priorities",
-        "pause": f"pause writes at {host}",
-        "close": f"refuse writes at {host}",
-        "catch up": f"wait until {', '.join(among)} {'have' if len(among) > 1 else 'has'} every write",
-        "promote": f"make {host} primary",
-        "wait_in_sync": "wait until every instance is in line",
+        "wait_priorities": "[SWITCHOVER_WAIT_FOR_PRIORITIES] wait until the Sentinels know these priorities",
+        "pause": f"[SWITCHOVER_PAUSE_WRITES] pause writes at {host}",
+        "close": f"[SWITCHOVER_REJECT_WRITES] refuse writes at {host}",
+        "catch up": (
+            f"[SWITCHOVER_WAIT_FOR_OFFSET] wait until {', '.join(among)} {'have' if len(among) > 1 else 'has'} every "
+            "write"
+        ),
+        "promote": f"[SWITCHOVER_PROMOTE_REPLICA] make {host} primary",
+        "wait_in_sync": "[SWITCHOVER_WAIT_FOR_SYNC] wait until every instance is in line",
     }[step["do"]]
