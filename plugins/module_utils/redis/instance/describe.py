@@ -14,7 +14,7 @@ FILES_AND_UNITS = {
 }
 DOORS = {
     "read certificates": "[TLS_RELOAD_CERTIFICATES] make the server read its certificates again",
-    "leave alone": f"[SENTINEL_SUSPEND_RECONFIGURATION] make the Sentinels leave {name} alone until its servers have "
+    "leave alone": "[SENTINEL_SUSPEND_RECONFIGURATION] make the Sentinels leave {name} alone until its servers have "
     "changed doors",
 }
 USERS = {
