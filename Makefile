@@ -1,59 +1,68 @@
-# What people type; `make help` lists it. Hosts are started on this machine: as root, or by somebody who may use sudo.
+# `make help` lists the targets. Targets that start hosts or install system packages require root or sudo.
 INVENTORY ?= inventories/lab
 S ?= default
-LAB = inventories/lab
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
 .DEFAULT_GOAL := help
-.PHONY: help setup up hosts down test thorough lint unit oracle molecule verify alerts drill bench docs site
+.PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts oracle molecule
+.PHONY: verify drill bench docs site
 
-help:             ## this list
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help:                   ## List the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-setup:            ## packages, .venv and keys, as far as they are missing
-	@lab/bootstrap
+setup:                  ## Set up the controller in .venv (no root required)
+	@lab/bootstrap controller
 
-hosts: setup      ## only start the lab's hosts
-	@lab/hosts.py up -i $(LAB)
+setup-lab:              ## Also install podman and mmdebstrap, for the lab and Molecule
+	@lab/bootstrap lab
 
-up: setup         ## start the lab's hosts, provision them, prove it
+setup-test:             ## Also install the servers and tools that the tests run on this machine
+	@lab/bootstrap test
+
+hosts: setup-lab        ## Start the lab hosts without provisioning them
+	@lab/hosts.py up -i inventories/lab
+
+up: setup-lab           ## Start, provision and verify the lab
 	@lab/up
 
-down:             ## remove every host, network and image of the lab
+down:                   ## Remove all lab hosts, networks and images
 	@lab/hosts.py down --all --images
 
-test: setup       ## everything that is tested: lint, unit, alerts, oracle, every molecule scenario
+test: setup-test        ## Run lint, unit, integration and Molecule smoke tests
 	@tests/run
 
-thorough: setup   ## the scenarios with every moment at which a run is killed
-	@THOROUGH=1 tests/run molecule
+test-all: setup-test    ## Run every test, including all Molecule scenarios
+	@tests/run --all
 
-lint: setup       ## yamllint, ruff, mypy, ansible-lint
+lint: setup             ## Run yamllint, ruff, mypy and ansible-lint
 	@tests/run lint
 
-unit: setup       ## tests without a host
+unit: setup-test        ## Run the unit tests
 	@tests/run unit
 
-alerts: setup     ## every alert: a case in which it fires, one in which it does not
+integration: setup-test ## Test against real server processes on loopback
+	@tests/run integration
+
+alerts: setup-test      ## Test the alert rules with promtool
 	@tests/run alerts
 
-oracle: setup     ## the checker's verdict against real Redis servers
+oracle: setup-lab       ## Compare configuration validation with real Redis servers
 	@tests/run oracle
 
-molecule: setup   ## one scenario: make molecule S=default
-	@molecule test -s $(S)
+molecule: setup-test    ## Run one scenario in full: make molecule S=default
+	@tests/run molecule:$(S)
 
-verify: setup     ## is what an inventory says true on its hosts? INVENTORY=inventories/production
+verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
 	@pytest tests/testinfra --ansible-inventory=$(INVENTORY)
 
-drill: setup      ## faults under load: what is lost, how long writes stop; writes docs/reliability.md
+drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md
 	@python tests/drill/run.py
 
-bench: setup      ## speed, beside a shell script and pyinfra
+bench: setup-test       ## Compare run times with a shell script and pyinfra
 	@python bench/run.py
 
-docs: setup       ## write docs/reference and the dashboards anew
+docs: setup             ## Regenerate docs/reference, the changelog and the dashboards
 	@docs/generate.py
 
-site: setup       ## docs/ as a site with search, in site/
+site: setup             ## Build the documentation site in site/
 	@tests/run site

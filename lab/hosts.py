@@ -46,11 +46,18 @@ def podman(*command, check=True):
     return run(LAB / "podman", *command, check=check)
 
 
+def suite_of(host_vars):
+    """Return a host's release codename, or "" for this machine's. LAB_SUITE replaces Debian 12 and the default."""
+    suite = host_vars.get("lab_suite", "")
+    is_replaceable = suite in ("", "bookworm") and not host_vars.get("lab_os_release")
+    return (os.environ.get("LAB_SUITE") or suite) if is_replaceable else suite
+
+
 def read_inventory(path):
     """The network of an inventory and its machines: [{name, names, address, suite, os_release, memory}]."""
     tool = shutil.which("ansible-inventory", path=f"{sys.prefix}/bin:{LAB.parent}/.venv/bin:{os.environ['PATH']}")
     if not tool:
-        raise LabError("ansible-inventory is not installed: run lab/bootstrap first")
+        raise LabError("ansible-inventory is not installed: run `make setup-lab` first")
     hostvars = json.loads(run(tool, "-i", path, "--list"))["_meta"]["hostvars"]
     if not hostvars:
         raise LabError(f"{path} has no hosts")
@@ -69,7 +76,7 @@ def read_inventory(path):
                 "name": f"cistern-{own['lab_network']}-{names[0]}",
                 "names": names,
                 "address": address,
-                "suite": own.get("lab_suite", ""),
+                "suite": suite_of(own),
                 "os_release": own.get("lab_os_release", ""),
                 "memory": own.get("lab_memory", ""),
                 "keeps_bytecode": own.get("lab_keeps_bytecode", False),

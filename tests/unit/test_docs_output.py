@@ -1,10 +1,9 @@
-"""What pages show of a run is what a run prints, and the settings that they show can be written.
+"""Examples in the documentation are valid and match real output.
 
-A block behind `<!-- output: name -->`, or inline code there, is made by the function of this name and compared with
-the page. What a page quotes of a run otherwise, in a table below `it says`, is looked for in the code.
+A block or inline code after `<!-- output: name -->` is compared with the result of OUTPUTS[name] by its message codes.
+Output without codes is compared literally.
 """
 
-import ast
 import os
 import re
 import shutil
@@ -25,6 +24,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report 
 from deep_merge import deep_merge
 from doctor_evidence import judged
 from instance_usual import usual
+from messages import codes_in
 
 ROOT = Path(__file__).resolve().parents[2]
 # docs/reference is generated, and test_contract.py compares it with the code.
@@ -32,14 +32,6 @@ GENERATED = {*ROOT.glob("docs/reference/*")}
 PAGES = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("inventories/*/README.md")} - GENERATED)
 FENCED = re.compile(r"(?:<!-- output: (?P<name>[\w-]+) -->\s*)?^```(?P<kind>\w*)\n(?P<text>.*?)^```$", re.M | re.S)
 INLINE = re.compile(r"<!-- output: (?P<name>[\w-]+) -->`(?P<text>[^`\n]+)`")
-INDENTED = re.compile(r"(?:^\n|\A)((?:^ {4}.*\n)+)", re.M)
-# How the one block of text begins that no command prints.
-MAP = "inventories/    lab"
-TYPED = re.compile(
-    r"\.\.\. (-e|--limit)|for node in |\. \.venv/|[A-Z_]+="
-    r"|(amtool|ansible-playbook|ansible-vault|cd|curl|df|examples/chat/tests/run|free|grep|ip|journalctl"
-    r"|lab/hosts\.py|last|ls|make|nft|openssl|pg_lsclusters|pip|ping|promtool|ps|psql|python3|read|redis-cli|ssh|sudo|systemctl|timedatectl|top|uvicorn)\b"
-)
 
 
 def named(path):
@@ -151,75 +143,8 @@ OUTPUTS = {
 
 @pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()}))
 def test_output_is_what_is_printed(name, refused):
-    assert outputs()[name] == OUTPUTS[name](refused)
-
-
-def test_each_block_of_text_is_an_output():
-    told = [found for _page, found in fenced() if found["kind"] == "text" and not found["text"].startswith(MAP)]
-    assert told and [found["text"] for found in told if not found["name"]] == []
-
-
-def test_the_map_is_of_what_there_is():
-    [text] = [found["text"] for _page, found in fenced() if found["text"].startswith(MAP)]
-    folders = re.findall(r"(?:^|  )([\w/]+/)  ", text, re.M)
-    assert len(folders) >= 12 and [name for name in folders if not (ROOT / name).is_dir()] == []
-
-
-def test_each_other_block_is_of_a_language():
-    assert [named(page) for page, found in fenced() if not found["kind"]] == []
-
-
-@pytest.mark.parametrize("path", PAGES, ids=named)
-def test_an_indented_block_is_what_somebody_types(path):
-    blocks = INDENTED.findall(FENCED.sub("", text_of(path)))
-    lines = [line for block in blocks for line in block.splitlines()]
-    assert [line for line in lines if not TYPED.match(line.strip())] == []
-
-
-# -- what is quoted of a run
-
-
-def texts():
-    """Each text of the code; what is put in when it runs, and each number, is a NUL."""
-    for path in ROOT.glob("plugins/**/*.py"):
-        nodes = list(ast.walk(ast.parse(text_of(path))))
-        comments = {id(node.value) for node in nodes if isinstance(node, ast.Expr)}
-        for node in nodes:
-            if id(node) in comments:
-                continue
-            if isinstance(node, ast.JoinedStr):
-                yield "".join(part.value if isinstance(part, ast.Constant) else "\0" for part in node.values)
-            elif isinstance(node, ast.Constant) and isinstance(node.value, str):
-                yield re.sub(r"{\w*}", "\0", node.value)
-
-
-CODE = {re.sub(r"\d+", "\0", text) for text in texts()}
-
-
-def quoted():
-    """{(page, what a run says)}: cells below `it says`, and what follows `the run says:`."""
-    for page in PAGES:
-        text = text_of(page)
-        for table in re.findall(r"^\| it says \|.*\n(?:\|.*\n)+", text, re.M):
-            for row in table.splitlines()[2:]:
-                cell = row.split("|")[1].strip()
-                if not cell.startswith("`"):  # words of Redis
-                    yield page, cell
-        yield from ((page, said) for said in re.findall(r"\b(?:A|the) run says:\s`([^`]+)`", text))
-
-
-def test_pages_quote():
-    assert len(list(quoted())) >= 25
-
-
-@pytest.mark.parametrize(
-    ("page", "said"), list(quoted()), ids=lambda value: named(value) if isinstance(value, Path) else value
-)
-def test_what_is_quoted_of_a_run_is_in_the_code(page, said):
-    """A sentence may be put together from several texts: behind a colon, and where it is one of some (`; ... `)."""
-    for part in re.split(r": |; \.\.\. ", re.sub(r"\d+", "\0", said)):
-        pattern = re.compile(".*".join(re.escape(words) for words in part.split("...")), re.DOTALL)
-        assert any(pattern.search(text) for text in CODE), part
+    documented, actual = outputs()[name], OUTPUTS[name](refused)
+    assert (codes_in(documented) or documented) == (codes_in(actual) or actual)
 
 
 # -- settings

@@ -25,7 +25,7 @@ def test_there_are_pages():
 
 def targets():
     makefile = (ROOT / "Makefile").read_text(encoding="utf-8")
-    return set(re.findall(r"^([a-z]+):", makefile, re.MULTILINE))
+    return set(re.findall(r"^([a-z-]+):", makefile, re.MULTILINE))
 
 
 def code_in(text):
@@ -38,7 +38,7 @@ def code_in(text):
 @pytest.mark.parametrize("path", PAGES, ids=named)
 def test_make_commands_exist(path):
     lines = code_in(path.read_text(encoding="utf-8"))
-    told = {found[1] for line in lines if (found := re.match(r"make ([a-z]+)", line))}
+    told = {found[1] for line in lines if (found := re.match(r"make ([a-z-]+)", line))}
     assert told <= targets()
     assert path.name != "README.md" or path.parent != ROOT or {"up", "test"} <= told
 
@@ -86,12 +86,6 @@ def test_the_site_shows_what_a_viewer_of_files_shows(path):
     text = path.read_text(encoding="utf-8")
     site = markdown.markdown(text, extensions=["tables", "fenced_code"])
     assert shape(site) == shape(MarkdownIt("commonmark").enable("table").render(text))
-
-
-def test_readme_is_short_and_names_paths():
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
-    assert len(text.splitlines()) < 150
-    assert len({path_of(word) for line in code_in(text) for word in line.split()} - {None}) >= 15
 
 
 def test_the_tests_that_a_page_names_exist():

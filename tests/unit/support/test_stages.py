@@ -1,0 +1,24 @@
+"""The test runner reports success only if every stage ran and passed."""
+
+import pytest
+from stages import Stage, run_stages, summarize
+
+
+@pytest.mark.parametrize(
+    ("command", "exit_code"), [(["true"], 0), (["false"], 1), (["/nonexistent"], 1), (["sh", "-c", "kill -9 $$"], 1)]
+)
+def test_exit_code_reflects_every_stage(command, exit_code):
+    stages = [Stage("first", command), Stage("second", ["true"])]
+    run_stages(stages, jobs=1)
+    assert summarize(stages) == exit_code
+    assert stages[1].exit_code == 0
+
+
+def test_stage_that_never_started_is_a_failure():
+    stages = [Stage("first", ["true"]), Stage("second", ["true"])]
+    run_stages(stages[:1], jobs=1)
+    assert summarize(stages) == 1
+
+
+def test_empty_selection_is_a_failure():
+    assert summarize([]) == 1
