@@ -2,14 +2,17 @@
 
 `hosts` gives each node its variables, its `machine`, what was written where (`origins`), what cannot be evaluated
 (`broken`) and what it `lacks`; `common` are variables of all of them. The first host is the coordinator, or those in
-`coordinators`. `errors` and `warnings` are the sentences, in order.
+`coordinators`. `errors` and `warnings` are codes and values, in order.
 """
+
+import re
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from case_files import Cases
+from messages import Message, codes_in, expected
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
 CASES = Cases("citus/inventory", "common", "coordinators", "errors", "warnings", hosts=HOST)
@@ -52,8 +55,14 @@ def test_check(path):
     case = CASES.read(path)
     known = {**citus_schema.settings(), **GONE}
     errors, warnings = citus_inventory.check(nodes(case), citus_schema.options(), known)
-    assert errors == case.get("errors", [])
-    assert warnings == case.get("warnings", [])
+    assert errors == expected(case.get("errors"))
+    assert warnings == expected(case.get("warnings"))
+    # A message that applies to all nodes must not list hosts.
+    for text, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", [])):
+        if hosts := re.search(r"\[\w+(, \w+)*\]$", text):
+            assert hosts[0] == entry[-1]
+    passwords = [node.values.get("citus_password") for node in nodes(case)]
+    assert not [password for password in passwords if password and str(password) in " ".join(errors + warnings)]
 
 
 @pytest.mark.parametrize("variable", sorted(citus_schema.options()))
@@ -63,11 +72,11 @@ def test_check(path):
 def test_a_value_of_any_type_is_told_or_taken(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
-    assert all(isinstance(text, str) for text in errors)
+    assert all(codes_in(text) for text in errors)
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
     kind = kinds[citus_schema.options()[variable]["type"]]
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
-        assert any(text.startswith(f"{variable}: must be ") for text in errors)
+        assert Message("VAR_WRONG_TYPE", variable) in errors
 
 
 @pytest.mark.parametrize("value", [None, 5, True, "", [], [None], {}, {1: 2}], ids=repr)
@@ -83,7 +92,7 @@ def test_a_setting_of_any_type_is_told_or_taken(key, value):
 def test_a_table_of_any_type_is_reported(spec):
     hosts = {"a": {"says": {"citus_tables": {"messages": spec, 1: spec}}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
-    assert [text for text in errors if text.startswith("citus_tables: messages ")]
+    assert [text for text in errors if re.search(r"citus_tables\b.*\bmessages\b", text)]
 
 
 @pytest.mark.parametrize(
@@ -94,7 +103,7 @@ def test_a_key_of_a_backup_of_any_type_is_told_or_taken(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
-    assert all(text.startswith("citus_backup: ") and "geheim" not in text for text in errors)
+    assert all("citus_backup" in text and "geheim" not in text for text in errors)
     kinds = {"str": str, "dict": dict, "bool": bool}
     assert errors or isinstance(value, kinds[citus_schema.options()["citus_backup"]["options"][key]["type"]])
 

@@ -4,6 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import Node
 from issued_certificates import authority, certificate
+from messages import Message
 
 FOR_SERVERS, FOR_BOTH = "extendedKeyUsage=serverAuth", "extendedKeyUsage=serverAuth,clientAuth"
 
@@ -24,20 +25,19 @@ def node(folder, **values):
     [
         ({}, None),
         ({"more": [FOR_BOTH]}, None),
-        ({"more": [FOR_SERVERS]}, "is for servers alone, and nodes show it to each other"),
-        ({"names": "IP:192.0.2.9"}, "does not name 192.0.2.1, where clients connect (citus_address)"),
-        ({"subject": "/O=example"}, "the certificate of db1 has no common name"),
-        ({"subject": "/CN=db1.example.org"}, "citus_certificate_names: lacks db1.example.org"),
+        ({"more": [FOR_SERVERS]}, Message("TLS_CERT_NO_CLIENT_AUTH", "db1")),
+        ({"names": "IP:192.0.2.9"}, Message("TLS_CERT_NAME_MISMATCH", "192.0.2.1", "citus_address")),
+        ({"subject": "/O=example"}, Message("CITUS_CERT_NO_COMMON_NAME", "db1")),
+        (
+            {"subject": "/CN=db1.example.org"},
+            Message("CITUS_CERT_NAME_NOT_LISTED", "citus_certificate_names", "db1.example.org"),
+        ),
     ],
 )
 def test_what_is_wrong_with_one_is_told_before_a_host_is_touched(folder, more, wrong):
     certificate(folder, "ca", host="db1", **more)
-    found = [
-        text
-        for text in inventory.check([node(folder)], schema.options(), {})[0]
-        if "certificate" in text or "citus_ca" in text
-    ]
-    assert [wrong in text for text in found] == ([True] if wrong else []), found
+    errors, _warnings = inventory.check([node(folder, citus_password="long enough for all")], schema.options(), {})
+    assert errors == ([wrong] if wrong else [])
 
 
 def test_names_of_nodes_count_where_another_ca_has_signed(folder):

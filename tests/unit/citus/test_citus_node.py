@@ -1,12 +1,10 @@
-"""What a run decides to do with the nodes of a cluster: each file of cases/citus/nodes is one case.
+"""Planning of node changes. Each file in cases/citus/nodes is one case.
 
-A case changes `usual`, a coordinator (c) with three workers (w1, w2, w3) that are as the inventory wants them: `want`
-and `have` are laid over it, `steps` are the sentences that an operator would read, `refused` is a part of the refusal,
-`notes` what is told beside. `nodes` of `want` are told by name. A node may be null: there is none.
+`want` and `have` override a converged cluster with a coordinator (c) and three workers (w1, w2, w3); null removes a
+node. `steps`, `refused` and `notes` list the expected codes and values.
 """
 
 import copy
-import re
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
@@ -25,6 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.modules import citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import joined
 from case_files import Cases
+from messages import Message, expected, messages_in
 
 CASES = Cases("citus/nodes", "want", "have", "steps", "refused", "notes")
 SHORT = {"c": "10.0.0.10 5432", **{f"w{number}": f"10.0.0.1{number} 5432" for number in (1, 2, 3)}}
@@ -92,30 +91,48 @@ def test_plan(path):
     want, have = read(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises(Refused, match=re.escape(case["refused"])):
+        with pytest.raises(Refused) as refused:
             plan(want, have)
+        assert list(refused.value.args) == expected(case["refused"])
     else:
-        assert [describe(step, names(want)) for step in plan(want, have)] == case["steps"]
-    assert notes(want, have) == case.get("notes", [])
+        assert [describe(step, names(want)) for step in plan(want, have)] == expected(case["steps"])
+    assert notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 
-def test_a_refusal_tells_each_reason():
-    assert citus_cluster.refusal(Refused("a is b")) == "Nothing was changed: a is b."
-    assert citus_cluster.refusal(Refused("a", "b")) == "Nothing was changed, for these reasons:\n- a.\n- b."
+def test_refusal_includes_every_reason():
+    reasons = ["[CITUS_NODE_UNREACHABLE] w1", "[CITUS_EXTENSION_MISSING] w2"]
+    first, second = Message("CITUS_NODE_UNREACHABLE", "w1"), Message("CITUS_EXTENSION_MISSING", "w2")
+    assert citus_cluster.refusal(Refused(reasons[0])) == first
+    assert messages_in(citus_cluster.refusal(Refused(*reasons))) == [Message("CITUS_CHANGE_REFUSED"), first, second]
 
 
 def test_a_cluster_that_is_not_there_yet_is_all_steps():
     want, _have = read({})
     steps = [describe(step, names(want)) for step in plan(want, fresh(want))]
-    assert steps == ["set the coordinator's address to 10.0.0.10 5432", "add w1", "add w2", "add w3"]
+    assert steps == [
+        Message("CITUS_COORDINATOR_SET_ADDRESS", SHORT["c"]),
+        *[Message("CITUS_NODE_ADD", host) for host in ("w1", "w2", "w3")],
+    ]
+
+
+def diff_line(host, named=True, **state):
+    """Return the diff line of a node, by default of an active worker that may hold shards."""
+    node = {"group": 1, "active": True, "takes": True, **state}
+    return shown({SHORT[host]: node}, {SHORT[host]: host} if named else {}).rstrip()
+
+
+def test_diff_line_identifies_the_node_and_its_state():
+    usual_line = diff_line("w1")
+    assert usual_line.startswith("w1 10.0.0.11 5432") and diff_line("w1", group=0) != usual_line
+    assert len(diff_line("w1", takes=False)) < len(usual_line) < len(diff_line("w1", active=False))
 
 
 def test_diff_shows_the_nodes():
     want, have = read({"want": {"nodes": {"w3": {"state": "absent"}}}, "have": {"nodes": {"w1": None}}})
     before, after = (shown(nodes, names(want)).splitlines() for nodes in (have["nodes"], afterwards(want, have)))
-    assert set(after) - set(before) == {"w1 10.0.0.11 5432: worker, may hold shards"}
-    assert set(before) - set(after) == {"w3 10.0.0.13 5432: worker, may hold shards"}
+    assert set(after) - set(before) == {diff_line("w1")}
+    assert set(before) - set(after) == {diff_line("w3")}
 
 
 def test_the_diff_tells_which_nodes_are_inactive_and_which_may_hold_shards():
@@ -126,29 +143,28 @@ def test_the_diff_tells_which_nodes_are_inactive_and_which_may_hold_shards():
         }
     )
     assert shown(have["nodes"], names(want)).splitlines() == [
-        "c 10.0.0.10 5432: coordinator, may hold shards",
-        "w1 10.0.0.11 5432: worker, inactive, may hold shards",
-        "w2 10.0.0.12 5432: worker, may hold shards",
-        "10.0.0.13 5432 10.0.0.13 5432: worker, may hold shards",
+        diff_line("c", group=0),
+        diff_line("w1", active=False),
+        diff_line("w2"),
+        diff_line("w3", named=False),
     ]
     assert shown(afterwards(want, have), names(want)).splitlines() == [
-        "c 10.0.0.10 5432: coordinator, may hold shards",
-        "w1 10.0.0.11 5432: worker, may hold shards",
-        "w2 10.0.0.12 5432: worker",
-        "10.0.0.13 5432 10.0.0.13 5432: worker, may hold shards",
+        diff_line("c", group=0),
+        diff_line("w1"),
+        diff_line("w2", takes=False),
+        diff_line("w3", named=False),
     ]
 
 
 def test_a_coordinator_that_holds_no_shards_stays_without():
     want, have = read({})
-    assert shown(afterwards(want, have), names(want)).splitlines()[0] == "c 10.0.0.10 5432: coordinator"
+    assert shown(afterwards(want, have), names(want)).splitlines()[0] == diff_line("c", group=0, takes=False)
 
 
 def test_a_coordinator_that_moves_is_shown_at_its_new_address_alone():
     want, have = read({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
-    assert [line for line in shown(afterwards(want, have), names(want)).splitlines() if "coordinator" in line] == [
-        "c 10.0.0.10 5432: coordinator, may hold shards"
-    ]
+    workers = [diff_line(host) for host in ("w1", "w2", "w3")]
+    assert shown(afterwards(want, have), names(want)).splitlines() == [diff_line("c", group=0), *workers]
 
 
 # -- the moves, while they are under way
@@ -191,27 +207,28 @@ def test_a_run_returns_while_shards_move(monkeypatch, server):
     failing(monkeypatch, {})
     result = citus_node.take(Module(), None, {**want, "poll": 0})
     assert result["moving"]["message"] == "1 of 4"
-    assert result["steps"][-1] == "wait until the shards have moved"
+    assert result["steps"][-1] == Message("CITUS_MOVE_WAIT")
     assert done == [(SHORT["w3"], False), ("start", None)]
 
 
 @pytest.mark.parametrize(
-    ("progress", "seconds", "says"),
+    ("progress", "seconds", "error"),
     [
         (
             {"failed": "logical decoding requires wal_level >= logical"},
             10,
-            "a shard move fails: logical decoding requires",
+            Message("CITUS_MOVE_FAILED", "logical decoding requires"),
         ),
-        ({}, 0, "the time is over: 1 of 4"),
-        ({"state": "cancelled"}, 10, "somebody ended the shard moves"),
+        ({}, 0, Message("CITUS_MOVE_TIMEOUT", "1 of 4")),
+        ({"state": "cancelled"}, 10, Message("CITUS_MOVE_CANCELLED", 7, "cancelled")),
     ],
 )
-def test_moves_that_fail_are_ended_and_the_node_holds_shards_again(monkeypatch, server, progress, seconds, says):
+def test_moves_that_fail_are_ended_and_the_node_holds_shards_again(monkeypatch, server, progress, seconds, error):
     want, done = server
     failing(monkeypatch, progress)
-    with pytest.raises(Ended, match=says):
+    with pytest.raises(Ended) as ended:
         citus_node.take(Module(), None, {**want, "seconds": seconds})
+    assert ended.value.args[0]["msg"] == error
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 
 

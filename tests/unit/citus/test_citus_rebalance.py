@@ -1,16 +1,15 @@
-"""What a rebalance decides to do: each file of cases/citus/rebalance is one case.
+"""Planning of a rebalance. Each file in cases/citus/rebalance is one case.
 
-A case changes `usual`, three workers (w1, w2, w3) whose shards are even: `want` and `have` are laid over it, `steps`
-are the sentences that an operator would read, `refused` is a part of the refusal.
+`want` and `have` override a balanced cluster with three workers (w1, w2, w3). `steps` and `refused` list the expected
+codes and values.
 """
-
-import re
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import describe, evenness, names, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
+from messages import Message, expected
 from test_citus_node import SHORT, deep_merge, read
 
 CASES = Cases("citus/rebalance", "want", "have", "steps", "refused")
@@ -34,17 +33,20 @@ def test_plan(path):
     for move in have["moves"]:
         move.update({end: SHORT[move[end]] for end in ("from", "to")})
     if "refused" in case:
-        with pytest.raises(Refused, match=re.escape(case["refused"])):
+        with pytest.raises(Refused) as refused:
             plan(want, have)
+        assert list(refused.value.args) == expected(case["refused"])
     else:
-        assert [describe(step, names(want)) for step in plan(want, have)] == case["steps"]
+        assert [describe(step, names(want)) for step in plan(want, have)] == expected(case["steps"])
 
 
 def test_what_each_node_holds_is_told():
     want, have = usual()
     have["shards"][SHORT["w2"]] = {"count": 0, "bytes": None}
     found = evenness(have, names(want))
-    assert found == ["w1 holds 8 shards, 80 MB", "w2 holds 0 shards", "w3 holds 8 shards, 80 MB"]
+    assert found == [
+        Message("CITUS_NODE_SHARD_COUNT", *values) for values in (("w1", 8, "80 MB"), ("w2", 0), ("w3", 8, "80 MB"))
+    ]
 
 
 # -- how far the moves are
@@ -76,7 +78,7 @@ def test_what_is_copied_is_told(monkeypatch):
     server(monkeypatch, "running", [task("done"), task("running"), task("blocked")], [copy])
     now = citus_moves.progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
     assert (now["done"], now["total"], now["failed"]) == (1, 3, "")
-    assert now["message"] == "1 of 3 shard moves done; messages from w1 to w3, 512 MB of 1024 MB"
+    assert now["message"] == Message("CITUS_MOVE_PROGRESS", [1, 3], "messages", ["w1", "w3"], ["512 MB", "1024 MB"])
 
 
 @pytest.mark.parametrize(
@@ -87,7 +89,7 @@ def test_a_move_that_fails_again_and_again_is_given_up(monkeypatch, status, trie
     server(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
     now = citus_moves.progress(None, 7, {})
     assert now["failed"] == failed
-    assert status == "done" or now["message"] == f"0 of 1 shard moves done; failed {tries} times: no room"
+    assert status == "done" or now["message"] == Message("CITUS_MOVE_PROGRESS", [0, 1, tries], "no room")
 
 
 def test_a_job_that_is_done_is_not_waited_for(monkeypatch):

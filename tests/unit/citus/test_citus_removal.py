@@ -4,6 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from messages import Message
 
 OPTIONS = citus_schema.options()
 
@@ -23,19 +24,19 @@ def test_what_leaves(target, gone):
     assert citus_removal.leaving(cluster(), OPTIONS, target) == gone
 
 
-CHOICE = "write one of db2, db3, or chat for all of it"
+CHOICES = ("db2, db3", "chat")
 
 
 @pytest.mark.parametrize(
-    ("target", "says"),
+    ("target", "error"),
     [
-        ("", f"citus_remove: is missing; {CHOICE}"),
-        ("db1", f"citus_remove: db1 is the coordinator, which does not leave alone; {CHOICE}"),
-        ("db9", f"citus_remove: db9 is no node of the cluster; {CHOICE}"),
+        ("", Message("VAR_MISSING", "citus_remove", *CHOICES)),
+        ("db1", Message("CITUS_COORDINATOR_NOT_REMOVABLE", "citus_remove", "db1", *CHOICES)),
+        ("db9", Message("CITUS_REMOVE_TARGET_UNKNOWN", "citus_remove", "db9", *CHOICES)),
     ],
 )
-def test_a_wrong_request_is_refused(target, says):
-    assert list(citus_removal.problems(cluster(), OPTIONS, target)) == [says]
+def test_a_wrong_request_is_refused(target, error):
+    assert list(citus_removal.problems(cluster(), OPTIONS, target)) == [error]
 
 
 @pytest.mark.parametrize("target", ["db3", "chat"])
@@ -46,8 +47,8 @@ def test_a_right_request_is_not(target):
 def test_a_cluster_of_one_node_leaves_by_its_database():
     alone = cluster()[:1]
     assert citus_removal.leaving(alone, OPTIONS, "chat") == ["db1"]
-    [told] = citus_removal.problems(alone, OPTIONS, "db9")
-    assert "db9 is no node of the cluster" in told and "chat for all of it" in told
+    [error] = citus_removal.problems(alone, OPTIONS, "db9")
+    assert error == Message("CITUS_REMOVE_TARGET_UNKNOWN", "db9", "chat")
 
 
 def test_where_there_is_no_cluster_nothing_leaves():
@@ -57,4 +58,4 @@ def test_where_there_is_no_cluster_nothing_leaves():
 
 def test_a_name_of_nobody_leaves_nothing_where_there_are_nodes():
     assert citus_removal.leaving(cluster(), OPTIONS, None) == []
-    assert list(citus_removal.problems(cluster(), OPTIONS, None)) == [f"citus_remove: is missing; {CHOICE}"]
+    assert list(citus_removal.problems(cluster(), OPTIONS, None)) == [Message("VAR_MISSING", "citus_remove", *CHOICES)]

@@ -5,6 +5,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.modules import citus_password
+from messages import Message
 
 ROLES = ["chat_app", "chat_app_b"]
 NONE, OLD, NEW = (
@@ -51,23 +52,24 @@ def test_where_there_is_no_role_yet_none_is_in_use():
     assert citus_roles.state(ROLES, {}) is None
 
 
-GIVE_A, GIVE_B = (f"give {name} the password of the inventory" for name in ROLES)
-TAKE_A, TAKE_B = (f"take the password of {name} away" for name in ROLES)
+GIVE_A, GIVE_B = (Message("CITUS_PASSWORD_SET", name) for name in ROLES)
+TAKE_A, TAKE_B = (Message("CITUS_PASSWORD_REMOVE", name) for name in ROLES)
+CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
 
 
 @pytest.mark.parametrize(
     ("states", "role", "alone", "steps"),
     [
-        ([], "chat_app", True, ["make the role chat_app", GIVE_A]),
+        ([], "chat_app", True, [CREATE_A, GIVE_A]),
         # a node that joins after a change
-        ([], "chat_app_b", True, ["make the role chat_app", "make the role chat_app_b", GIVE_B]),
+        ([], "chat_app_b", True, [CREATE_A, CREATE_B, GIVE_B]),
         ([OLD], "chat_app", True, [GIVE_A]),
-        ([OLD], "chat_app_b", False, ["make the role chat_app_b", GIVE_B]),
+        ([OLD], "chat_app_b", False, [CREATE_B, GIVE_B]),
         ([OLD, NEW], "chat_app_b", False, []),
         ([OLD, NEW], "chat_app_b", True, [TAKE_A]),
         ([NONE, OLD], "chat_app", False, [GIVE_A]),
         ([NEW, OLD], "chat_app", True, [TAKE_B]),
-        ([{**NONE, "login": False}, NEW], "chat_app_b", True, ["let chat_app log in"]),
+        ([{**NONE, "login": False}, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
     ],
 )
 def test_a_role_gets_the_password_beside_the_other_one_or_alone(states, role, alone, steps):
@@ -88,10 +90,10 @@ def test_a_password_is_known_by_what_the_server_keeps_of_it():
     ("states", "role", "steps"),
     [
         # the data of before a change, whose application has the second one by now
-        ([OLD], "chat_app_b", ["make the role chat_app_b", GIVE_B, TAKE_A]),
+        ([OLD], "chat_app_b", [CREATE_B, GIVE_B, TAKE_A]),
         # nobody knows as whom it logs in: as the data has it
         ([NONE, OLD], "", [GIVE_B]),
-        ([], "", ["make the role chat_app", GIVE_A]),
+        ([], "", [CREATE_A, GIVE_A]),
     ],
 )
 def test_restored_data_gets_the_login_of_now(monkeypatch, states, role, steps):

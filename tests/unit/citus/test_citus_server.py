@@ -1,7 +1,6 @@
-"""What a run decides to do with the server of a node: each file of cases/citus/server is one case.
+"""Planning of changes to a node's server. Each file in cases/citus/server is one case.
 
-A case changes `usual`, a node that is as the inventory wants it: `want` and `have` are laid over it. `steps` and
-`notes` are the sentences that an operator would read, `refused` is a part of the refusal.
+`want` and `have` override a converged node. `steps`, `refused` and `notes` list the expected codes and values.
 """
 
 import copy
@@ -14,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.modules import citus_server
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import expected
 
 CASES = Cases("citus/server", "want", "have", "steps", "refused", "notes")
 FOLDER = "/etc/postgresql/15/citus"
@@ -69,11 +69,12 @@ def test_plan(path):
     want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises(Refused, match=case["refused"]):
+        with pytest.raises(Refused) as refused:
             plan(want, have)
+        assert list(refused.value.args) == expected(case["refused"])
     else:
-        assert [describe(step, want) for step in plan(want, have)] == case["steps"]
-        assert notes(want, have) == case.get("notes", [])
+        assert [describe(step, want) for step in plan(want, have)] == expected(case["steps"])
+        assert notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 

@@ -1,9 +1,8 @@
-"""What a run decides to do with the tables of a database: each file of cases/citus/tables is one case.
+"""Planning of table distribution. Each file in cases/citus/tables is one case.
 
-A case changes the tables of a chat that are distributed as the inventory wants them: `want` and `have` are laid over
-it, null takes a table away. `fresh: [table, ...]` are tables that are not distributed yet, `every` for all of them.
-`keys` are foreign keys, [table, columns, to, columns], beside those that there are. `steps` are the sentences that an
-operator would read, `settings` those of the steps, `refused` a part of each reason, `notes` what is told beside.
+`want` and `have` override a converged chat schema; null removes a table. `fresh` lists the tables that are not yet
+distributed (`every` for all). `keys` are additional foreign keys: [table, columns, referenced table, columns].
+`steps`, `refused` and `notes` list the expected codes and values; `settings` are the session settings of the steps.
 """
 
 import copy
@@ -15,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan imp
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import full
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
+from messages import expected
 
 CASES = Cases("citus/tables", "want", "have", "fresh", "steps", "refused", "notes", "keys", "settings")
 WANT = """
@@ -94,15 +94,17 @@ def test_plan(path):
     if "refused" in case:
         with pytest.raises(Refused) as found:
             plan(want, have)
-        assert len(found.value.args) == len(case["refused"])
-        for reason, part in zip(found.value.args, case["refused"]):
-            assert part in reason
+        assert list(found.value.args) == expected(case["refused"])
     else:
         steps = plan(want, have)
-        assert [describe(step) for step in steps] == case["steps"]
+        assert [describe(step) for step in steps] == expected(case["steps"])
+        for step, (_code, values) in zip(steps, case["steps"]):
+            if step["do"] == "distribute":
+                placement = [(step["beside"] or "").removeprefix("public."), step["shards"]]
+                assert list(filter(None, placement)) == values[2:]
         for name, value in case.get("settings", {}).items():
             assert [step["settings"][f"citus.{name}"] for step in steps] == value
-        assert notes(want, have) == case.get("notes", [])
+        assert notes(want, have) == expected(case.get("notes"))
     assert (want, have) == untouched
 
 

@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_node_state: absent}}, w: {says: {citus_node_state: absent}}}
-errors: ['citus_node_state: the coordinator cannot be absent; playbooks/citus_remove.yml takes a whole cluster away [c]']
+errors:
+  - [CITUS_COORDINATOR_NOT_REMOVABLE, citus_node_state, playbooks/citus_remove.yml, '[c]']

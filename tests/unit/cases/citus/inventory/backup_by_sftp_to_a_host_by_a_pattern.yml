@@ -7,4 +7,4 @@ hosts:
         ssh_key: geheim-key
         known_hosts: '* ssh-ed25519 AAAA'
 errors:
-  - 'citus_backup: known_hosts: has no line of vault, and no patterns are taken; write what ssh-keyscan vault says [a]'
+  - [BACKUP_HOST_KEY_MISSING, citus_backup, known_hosts, vault, '[a]']

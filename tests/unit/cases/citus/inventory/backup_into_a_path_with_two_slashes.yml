@@ -4,4 +4,5 @@ hosts:
       citus_backup:
         repository: {type: gcs, gcs-bucket: backups, path: /production//chat}
         password: geheim-geheim-geheim
-errors: ["citus_backup: repository: path must begin with /, and have no //, not '/production//chat' [a]"]
+errors:
+  - [VAR_INVALID_FORMAT, citus_backup, /production//chat, '[a]']

@@ -4,10 +4,6 @@ hosts:
     says:
       citus_backup: {repository: {path: /var/lib/./postgresql/17/citus/backup/}, password: geheim-geheim-geheim}
 errors:
-  - >-
-    citus_backup: repository: /var/lib/./postgresql/17/citus/backup/ lies in /var/lib/postgresql/17/citus, the folder of
-    the data that it is to outlive [a]
+  - [BACKUP_PATH_IN_DATA_DIR, citus_backup, repository, /var/lib/./postgresql/17/citus/backup/, /var/lib/postgresql/17/citus, '[a]']
 warnings:
-  - >-
-    citus_backup: /var/lib/./postgresql/17/citus/backup/ is on the nodes themselves, unless it is a mount from elsewhere:
-    what takes a machine takes its backups along
+  - [BACKUP_REPOSITORY_LOCAL, citus_backup, /var/lib/./postgresql/17/citus/backup/]

@@ -9,9 +9,7 @@ hosts:
         restore_point: ''
         verify: ' '
 errors:
-  - >-
-    citus_backup: full: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', not 'weakly' [a]
-  - >-
-    citus_backup: differential: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', not 'every day' [a]
-  - "citus_backup: restore_point: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', not '' [a]"
-  - "citus_backup: verify: must be OnCalendar of systemd, such as weekly, daily or '*-*-* 03:15', not ' ' [a]"
+  - [VAR_INVALID_SCHEDULE, citus_backup, full, weakly, '[a]']
+  - [VAR_INVALID_SCHEDULE, citus_backup, differential, every day, '[a]']
+  - [VAR_INVALID_SCHEDULE, citus_backup, restore_point, '[a]']
+  - [VAR_INVALID_SCHEDULE, citus_backup, verify, '[a]']

@@ -2,4 +2,5 @@ hosts:
   a:
     says:
       citus_backup: {repository: {type: gcs, gcs-bucket: backups}, password: geheim-geheim-geheim, keep: {full: 2, weekly: 7}}
-errors: ["citus_backup: keep: has no key 'weekly' [a]"]
+errors:
+  - [VAR_UNKNOWN_KEY, citus_backup, keep, weekly, '[a]']

@@ -7,6 +7,6 @@ hosts:
         repository: {type: s3, s3-bucket: 1_000, s3-endpoint: s3.example.net, s3-region: on, s3-key: 0123456}
         password: geheim-geheim-geheim
 errors:
-  - 'citus_backup: repository: s3-bucket must be text (in quotes) [a]'
-  - 'citus_backup: repository: s3-region must be text (in quotes) [a]'
-  - 'citus_backup: repository: s3-key must be text (in quotes) [a]'
+  - [VAR_WRONG_TYPE, citus_backup, s3-bucket, '[a]']
+  - [VAR_WRONG_TYPE, citus_backup, s3-region, '[a]']
+  - [VAR_WRONG_TYPE, citus_backup, s3-key, '[a]']

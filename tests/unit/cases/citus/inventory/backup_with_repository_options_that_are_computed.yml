@@ -12,8 +12,8 @@ hosts:
           host-user: chat
         password: geheim-geheim-geheim
 errors:
-  - 'citus_backup: repository: cipher-pass is computed; write password [a]'
-  - 'citus_backup: repository: cipher-type is computed; leave it out, a repository is encrypted [a]'
-  - 'citus_backup: repository: retention-full is computed; write keep [a]'
-  - 'citus_backup: repository: host is not taken; another machine takes backups by SFTP; write type: sftp [a]'
-  - 'citus_backup: repository: host-user is not taken; another machine takes backups by SFTP; write type: sftp [a]'
+  - [BACKUP_OPTION_MANAGED, citus_backup, cipher-pass, password, '[a]']
+  - [BACKUP_OPTION_MANAGED, citus_backup, cipher-type, '[a]']
+  - [BACKUP_OPTION_MANAGED, citus_backup, retention-full, '[a]']
+  - [BACKUP_REPOSITORY_HOST_UNSUPPORTED, citus_backup, host, sftp, '[a]']
+  - [BACKUP_REPOSITORY_HOST_UNSUPPORTED, citus_backup, host-user, sftp, '[a]']

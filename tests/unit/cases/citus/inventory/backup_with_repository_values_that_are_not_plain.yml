@@ -5,8 +5,8 @@ hosts:
         repository: {type: gcs, gcs-bucket: [backups], gcs-key: "geheim\nx", gcs-endpoint: ' x', storage-tag: {a: b}, path: null}
         password: geheim-geheim-geheim
 errors:
-  - 'citus_backup: repository: gcs-bucket must be a plain value on one line [a]'
-  - 'citus_backup: repository: gcs-key must be a plain value on one line [a]'
-  - 'citus_backup: repository: gcs-endpoint must be a plain value on one line [a]'
-  - 'citus_backup: repository: storage-tag must be a plain value on one line [a]'
-  - 'citus_backup: repository: path must be a plain value on one line [a]'
+  - [BACKUP_OPTION_VALUE_INVALID, citus_backup, gcs-bucket, '[a]']
+  - [BACKUP_OPTION_VALUE_INVALID, citus_backup, gcs-key, '[a]']
+  - [BACKUP_OPTION_VALUE_INVALID, citus_backup, gcs-endpoint, '[a]']
+  - [BACKUP_OPTION_VALUE_INVALID, citus_backup, storage-tag, '[a]']
+  - [BACKUP_OPTION_VALUE_INVALID, citus_backup, path, '[a]']

@@ -1,3 +1,4 @@
 hosts:
   a: {says: {citus_backup: {repository: {type: gcs, gcs-bucket: backups}}}}
-errors: ['citus_backup: has no password [a]']
+errors:
+  - [VAR_MISSING_KEY, citus_backup, password, '[a]']

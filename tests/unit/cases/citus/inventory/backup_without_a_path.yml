@@ -1,3 +1,4 @@
 hosts:
   a: {says: {citus_backup: {repository: {type: posix}, password: geheim-geheim-geheim}}}
-errors: ['citus_backup: repository: has no path, which type posix needs [a]']
+errors:
+  - [VAR_MISSING_KEY, citus_backup, path, posix, '[a]']

@@ -1,3 +1,3 @@
 hosts: {c: {says: {citus_config: {ssl_ciphers: ECDHE+AESGCM}, citus_host_config: {ssl_ciphers: strong}}}}
 errors:
-  - 'ssl_ciphers in citus_host_config: has no cipher, and the server would not start with it; `openssl ciphers` lists them [c]'
+  - [TLS_CIPHERS_UNUSABLE, ssl_ciphers, citus_host_config, '[c]']

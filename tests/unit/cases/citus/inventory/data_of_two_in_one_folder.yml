@@ -3,5 +3,7 @@ hosts:
   w:
     machine: 10.0.0.1
     says: {citus_address: 10.0.0.2, citus_port: 5433, citus_cluster: two, citus_data_dir: /var/lib/postgresql/17/x/../citus/}
-errors: ['citus_data_dir: two clusters of one machine have the same; give one of them another']
-warnings: ['two nodes on one machine share its fate, and its memory']
+errors:
+  - [CITUS_DATA_DIR_DUPLICATE, citus_data_dir]
+warnings:
+  - CITUS_NODES_SHARE_MACHINE

@@ -7,7 +7,7 @@ hosts:
         - {user: three, type: local, address: 10.0.0.5, method: peer}
         - {user: four, type: host}
 errors:
-  - 'citus_hba: the method cert needs TLS; write type: hostssl [c]'
-  - 'citus_hba: the method peer is for a local connection alone; write type: local, or another method [c]'
-  - 'citus_hba: a local connection has no address; take it out, or write type: hostssl [c]'
-  - 'citus_hba: the rule of four has no address; write the network it connects from [c]'
+  - [CITUS_HBA_CERT_WITHOUT_TLS, citus_hba, '[c]']
+  - [CITUS_HBA_PEER_NOT_LOCAL, citus_hba, '[c]']
+  - [CITUS_HBA_LOCAL_WITH_ADDRESS, citus_hba, '[c]']
+  - [CITUS_HBA_ADDRESS_MISSING, citus_hba, four, '[c]']

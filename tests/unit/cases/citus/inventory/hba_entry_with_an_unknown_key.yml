@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_hba: [{user: ops, adress: 10.0.0.0/8, address: 10.0.0.0/8}]}}}
-errors: ["citus_hba: has no key 'adress'; did you mean address? [c]"]
+errors:
+  - [VAR_UNKNOWN_KEY, citus_hba, adress, address, '[c]']

@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_hba: [{user: ops, address: 10.0.0.0/8, method: trust}]}}}
-errors: ["citus_hba: method: must be scram-sha-256 or cert or peer or reject, not 'trust' [c]"]
+errors:
+  - [VAR_INVALID_CHOICE, citus_hba, method, scram-sha-256, cert, peer, reject, trust, '[c]']

@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_hba: [{user: ops, address: 10.0.0.0/8}, {address: 10.0.0.0/8}]}}}
-errors: ['citus_hba: has an entry without user [c]']
+errors:
+  - [VAR_MISSING_KEY, citus_hba, user, '[c]']

@@ -6,4 +6,4 @@ hosts:
   d: {says: {citus_config: {shared_preload_libraries: }}}
   e: {says: {citus_config: {shared_preload_libraries: 'citus , pg_stat_statements'}}}
 errors:
-  - 'shared_preload_libraries in citus_config: must begin with citus, which is loaded first; write [citus, ...] [a, b, c, d]'
+  - [CITUS_PRELOAD_NOT_FIRST, shared_preload_libraries, citus_config, '[a, b, c, d]']

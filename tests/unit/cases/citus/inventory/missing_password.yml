@@ -1,2 +1,3 @@
 hosts: {c: {lacks: [citus_password]}, w: {lacks: [citus_password]}}
-errors: ['citus_password: is missing; write it into group_vars/citus']
+errors:
+  - [VAR_MISSING, citus_password, group_vars/citus]

@@ -1,6 +1,6 @@
 hosts: {c: {says: {citus_config: {TimeZone: UTC, 'work-mem': 4MB, 1: 2, Port: 5433}}}}
 errors:
-  - 'TimeZone in citus_config: is not the name of a setting; write timezone [c]'
-  - 'work-mem in citus_config: is not the name of a setting [c]'
-  - '1 in citus_config: is not the name of a setting [c]'
-  - 'Port in citus_config: is not the name of a setting; write port [c]'
+  - [CITUS_SETTING_NAME_INVALID, TimeZone, citus_config, timezone, '[c]']
+  - [CITUS_SETTING_NAME_INVALID, work-mem, citus_config, '[c]']
+  - [CITUS_SETTING_NAME_INVALID, 1, citus_config, '[c]']
+  - [CITUS_SETTING_NAME_INVALID, Port, citus_config, port, '[c]']

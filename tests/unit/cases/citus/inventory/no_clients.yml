@@ -1,3 +1,4 @@
 common: {citus_clients: []}
 hosts: {c: null, w: null}
-warnings: ['citus_clients: is empty, so no application reaches the database; write the networks it connects from']
+warnings:
+  - [CITUS_CLIENTS_EMPTY, citus_clients]

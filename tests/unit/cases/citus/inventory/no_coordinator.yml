@@ -1,3 +1,4 @@
 coordinators: []
 hosts: {a: null, b: null}
-errors: ['citus_coordinator: the group has no host; put one into it']
+errors:
+  - [CITUS_COORDINATOR_MISSING, citus_coordinator]

@@ -1,3 +1,4 @@
 common: {postgresql_version: '13'}
 hosts: {c: }
-errors: ['postgresql_version: Citus 13.2 takes PostgreSQL 15, 16, 17 and not 13; write one of these [c]']
+errors:
+  - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.2', '15, 16, 17', 13, '[c]']

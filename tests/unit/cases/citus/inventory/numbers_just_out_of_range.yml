@@ -2,8 +2,8 @@ hosts:
   c: {says: {citus_port: 65536, citus_client_connections: 10001, citus_move_seconds: 604801, citus_certificate_days: 3651}}
   w: {says: {citus_client_connections: 10001, citus_move_seconds: 9}}
 errors:
-  - 'citus_port: must be from 1 to 65535, not 65536 [c]'
-  - 'citus_client_connections: must be from 1 to 10000, not 10001'
-  - 'citus_move_seconds: must be from 10 to 604800, not 604801 [c]'
-  - 'citus_certificate_days: must be from 31 to 3650, not 3651 [c]'
-  - 'citus_move_seconds: must be from 10 to 604800, not 9 [w]'
+  - [VAR_OUT_OF_RANGE, citus_port, 1, 65535, 65536, '[c]']
+  - [VAR_OUT_OF_RANGE, citus_client_connections, 1, 10000, 10001]
+  - [VAR_OUT_OF_RANGE, citus_move_seconds, 10, 604800, 604801, '[c]']
+  - [VAR_OUT_OF_RANGE, citus_certificate_days, 31, 3650, 3651, '[c]']
+  - [VAR_OUT_OF_RANGE, citus_move_seconds, 10, 604800, 9, '[w]']

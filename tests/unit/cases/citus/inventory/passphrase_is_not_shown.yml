@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_ca_passphrase: [not, this]}}}
-errors: ['citus_ca_passphrase: must be text (in quotes) [c]']
+errors:
+  - [VAR_WRONG_TYPE, citus_ca_passphrase, '[c]']

@@ -1,3 +1,4 @@
 # it is told once, not as a difference too
 hosts: {c: {}, w: {lacks: [citus_password]}}
-errors: ['citus_password: is missing; write it into group_vars/citus [w]']
+errors:
+  - [VAR_MISSING, citus_password, group_vars/citus, '[w]']

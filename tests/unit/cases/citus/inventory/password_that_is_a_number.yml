@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_password: 12345678901234567890}}}
-errors: ['citus_password: must be text (in quotes) [c]']
+errors:
+  - [VAR_WRONG_TYPE, citus_password, '[c]']

@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_password: "two lines of\nsome length"}}}
-errors: ['citus_password: has a line break; write it on one line [c]']
+errors:
+  - [VAR_LINE_BREAK, citus_password, '[c]']

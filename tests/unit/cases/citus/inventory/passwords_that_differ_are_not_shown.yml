@@ -1,2 +1,3 @@
 hosts: {c: {}, w: {says: {citus_password: another that is long}}}
-errors: ['citus_password: differs between the nodes of the cluster; write it once, into group_vars/citus [w]']
+errors:
+  - [VAR_DIFFERS_BETWEEN_HOSTS, citus_password, group_vars/citus, '[w]']

@@ -4,6 +4,6 @@ common:
   citus_apt_repository: {uri: 'http://y', suit: noble, components: main, key: ''}
 hosts: {c: null, w: null}
 errors:
-  - "citus_apt_repository: has no key 'suit'; did you mean suite?"
-  - 'postgresql_apt_repository: needs components, key where postgresql_package_source is repository'
-  - 'citus_apt_repository: needs suite, key'
+  - [VAR_UNKNOWN_KEY, citus_apt_repository, suit, suite]
+  - [VAR_MISSING_KEY, postgresql_apt_repository, 'components, key']
+  - [VAR_MISSING_KEY, citus_apt_repository, 'suite, key']

@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_role: pg_app}}}
-errors: ['citus_role: pg_app is the server''s own; write another name [c]']
+errors:
+  - [CITUS_NAME_RESERVED, citus_role, pg_app, '[c]']

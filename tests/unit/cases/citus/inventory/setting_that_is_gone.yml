@@ -1,2 +1,3 @@
 hosts: {c: {says: {citus_config: {citus.gone_setting: 1}}}}
-errors: ['citus.gone_setting in citus_config: is gone since Citus 13.1, and citus_version is 13.2 [c]']
+errors:
+  - [CITUS_SETTING_REMOVED, citus.gone_setting, citus_config, '13.1', citus_version, '13.2', '[c]']

@@ -3,6 +3,6 @@ hosts:
   w1: {says: {citus_client_connections: 50}}
   w2:
 errors:
-  - 'citus_database: differs between the nodes of the cluster; write it once, into group_vars/citus [w1, w2]'
-  - 'citus_tables: differs between the nodes of the cluster; write it once, into group_vars/citus [w1, w2]'
-  - 'citus_client_connections: differs between the nodes of the cluster; write it once, into group_vars/citus [w1]'
+  - [VAR_DIFFERS_BETWEEN_HOSTS, citus_database, group_vars/citus, '[w1, w2]']
+  - [VAR_DIFFERS_BETWEEN_HOSTS, citus_tables, group_vars/citus, '[w1, w2]']
+  - [VAR_DIFFERS_BETWEEN_HOSTS, citus_client_connections, group_vars/citus, '[w1]']

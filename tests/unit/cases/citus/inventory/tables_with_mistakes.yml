@@ -15,17 +15,17 @@ common:
     public.b: {column: id}
 hosts: {c: }
 errors:
-  - "citus_tables: a must be a mapping with a type, not 'distributed' [c]"
-  - "citus_tables: b has no key 'shard_cuont'; did you mean shard_count? [c]"
-  - "citus_tables: c has the type 'distribted'; write distributed or reference or local [c]"
-  - 'citus_tables: d is reference and has no column; take it out, or write type: distributed [c]'
-  - 'citus_tables: d is reference and has no shard_count; take it out, or write type: distributed [c]'
-  - 'citus_tables: e is local and has no colocate_with; take it out, or write type: distributed [c]'
-  - 'citus_tables: f has no column; write the one that its rows are distributed by [c]'
-  - 'citus_tables: g has no column; write the one that its rows are distributed by [c]'
-  - 'citus_tables: h has the shard_count 0; write a whole number from 1 on [c]'
-  - 'citus_tables: i has the shard_count True; write a whole number from 1 on [c]'
-  - "citus_tables: j has the shard_count '8'; write a whole number from 1 on [c]"
-  - "citus_tables: k has colocate_with ['b']; write the name of a table or of a group of tables [c]"
-  - 'citus_tables: l takes its shard_count from b; take one of the two out [c]'
-  - 'citus_tables: public.b is written twice, with its schema and without; take one of the two out [c]'
+  - [VAR_WRONG_TYPE, citus_tables, a, distributed, '[c]']
+  - [VAR_UNKNOWN_KEY, citus_tables, b, shard_cuont, shard_count, '[c]']
+  - [VAR_INVALID_CHOICE, citus_tables, c, distribted, distributed, reference, local, '[c]']
+  - [CITUS_TABLE_OPTION_NOT_APPLICABLE, citus_tables, d, reference, column, '[c]']
+  - [CITUS_TABLE_OPTION_NOT_APPLICABLE, citus_tables, d, reference, shard_count, '[c]']
+  - [CITUS_TABLE_OPTION_NOT_APPLICABLE, citus_tables, e, local, colocate_with, '[c]']
+  - [CITUS_DISTRIBUTION_COLUMN_REQUIRED, citus_tables, f, '[c]']
+  - [CITUS_DISTRIBUTION_COLUMN_REQUIRED, citus_tables, g, '[c]']
+  - [CITUS_SHARD_COUNT_INVALID, citus_tables, h, shard_count, 0, '[c]']
+  - [CITUS_SHARD_COUNT_INVALID, citus_tables, i, shard_count, 'True', '[c]']
+  - [CITUS_SHARD_COUNT_INVALID, citus_tables, j, shard_count, 8, '[c]']
+  - [VAR_WRONG_TYPE, citus_tables, k, colocate_with, '[''b'']', '[c]']
+  - [CITUS_SHARD_COUNT_INHERITED, citus_tables, l, shard_count, b, '[c]']
+  - [CITUS_TABLE_DUPLICATE, citus_tables, public.b, '[c]']

@@ -1,4 +1,5 @@
 hosts:
   c: {machine: 10.0.0.1, says: {citus_address: DB.example.org}}
   w: {machine: 10.0.0.2, says: {citus_address: db.example.org.}}
-errors: ['citus_port: DB.example.org 5432 is taken twice; give one of them another']
+errors:
+  - [CITUS_ENDPOINT_DUPLICATE, citus_port, DB.example.org, 5432]

@@ -1,4 +1,5 @@
 hosts:
-  c: {lacks: [citus_password], broken: {citus_password: "cannot be evaluated: 'vault_citus_password' is undefined"}}
+  c: {lacks: [citus_password], broken: {citus_password: "[VAR_TEMPLATE_ERROR] cannot be evaluated: 'vault_citus_password' is undefined"}}
   w:
-errors: ["citus_password: cannot be evaluated: 'vault_citus_password' is undefined [c]"]
+errors:
+  - [VAR_TEMPLATE_ERROR, citus_password, '''vault_citus_password'' is undefined', '[c]']

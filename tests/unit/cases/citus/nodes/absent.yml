@@ -1,6 +1,6 @@
 want: {nodes: {w3: {state: absent}}}
 steps:
-  - let w3 get no more shards
-  - move every shard off w3 (80 MB)
-  - wait until the shards have moved
-  - remove w3
+  - [CITUS_NODE_DISALLOW_SHARDS, w3]
+  - [CITUS_NODE_DRAIN, w3, 80 MB]
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_REMOVE, w3]

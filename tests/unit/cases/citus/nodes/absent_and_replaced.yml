@@ -1,8 +1,8 @@
 want: {nodes: {w1: {state: absent}}}
 have: {nodes: {w3: null}, shards: {w3: null}}
 steps:
-  - add w3
-  - let w1 get no more shards
-  - move every shard off w1 (80 MB)
-  - wait until the shards have moved
-  - remove w1
+  - [CITUS_NODE_ADD, w3]
+  - [CITUS_NODE_DISALLOW_SHARDS, w1]
+  - [CITUS_NODE_DRAIN, w1, 80 MB]
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_REMOVE, w1]

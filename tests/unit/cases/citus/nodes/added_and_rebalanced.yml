@@ -1,6 +1,6 @@
 want: {rebalance: true}
 have: {nodes: {w3: null}, shards: {w3: null}}
 steps:
-  - add w3
-  - rebalance the shards
-  - wait until the shards have moved
+  - [CITUS_NODE_ADD, w3]
+  - CITUS_REBALANCE_START
+  - CITUS_MOVE_WAIT

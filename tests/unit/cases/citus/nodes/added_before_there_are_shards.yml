@@ -1,4 +1,4 @@
 want: {rebalance: true}
 have: {nodes: {w3: null}, shards: {w3: null, w1: {count: 0}, w2: {count: 0}}}
 steps:
-  - add w3
+  - [CITUS_NODE_ADD, w3]

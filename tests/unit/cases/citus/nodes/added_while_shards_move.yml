@@ -1,4 +1,4 @@
 have: {nodes: {w3: null}, shards: {w3: null}, job: {id: 7, state: running}}
 steps:
-  - wait until the shards have moved
-  - add w3
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_ADD, w3]

@@ -2,4 +2,4 @@ have:
   nodes: {c: null, 10.0.0.9 5432: {group: 0, active: true, synced: true, takes: false}}
   shards: {c: null, 10.0.0.9 5432: {count: 0, bytes: 0}}
 steps:
-  - set the coordinator's address to 10.0.0.10 5432 (was 10.0.0.9 5432)
+  - [CITUS_COORDINATOR_SET_ADDRESS, [10.0.0.10 5432, 10.0.0.9 5432]]

@@ -1,4 +1,5 @@
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w2: {ok: false, message: connection refused, extension: null, wal_level: null}}}
-refused: w2 does not answer (connection refused)
+refused:
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]
 notes:
-  - w2 does not answer (connection refused)
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]

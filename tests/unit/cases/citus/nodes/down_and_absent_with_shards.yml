@@ -1,5 +1,6 @@
 want: {nodes: {w2: {state: absent}}}
 have: {answers: {w2: {ok: false, message: connection refused, extension: null, wal_level: null}}}
-refused: "w2 does not answer (connection refused), and it holds 8 shards that nobody else has"
+refused:
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused, 8]
 notes:
-  - w2 does not answer (connection refused)
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]

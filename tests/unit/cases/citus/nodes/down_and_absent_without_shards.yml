@@ -5,7 +5,7 @@ have:
   shards: {w3: null, w2: {count: 0}}
   answers: {w2: {ok: false, message: connection refused, extension: null, wal_level: null}}
 steps:
-  - remove w2, which holds no shard and does not answer
-  - add w3
+  - [CITUS_NODE_REMOVE_UNREACHABLE, w2]
+  - [CITUS_NODE_ADD, w3]
 notes:
-  - w2 does not answer (connection refused)
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]

@@ -1,4 +1,4 @@
 have: {answers: {w2: {ok: false, message: connection refused, extension: null, wal_level: null}}}
 steps: []
 notes:
-  - w2 does not answer (connection refused)
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]

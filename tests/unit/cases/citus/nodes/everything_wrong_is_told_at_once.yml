@@ -1,3 +1,5 @@
 want: {nodes: {w3: {state: absent}}}
 have: {answers: {w1: {wal_level: replica}}, bare: [logs]}
-refused: "block_writes; logs has no primary key"
+refused:
+  - [CITUS_WAL_LEVEL_NOT_LOGICAL, w1, wal_level, replica, shard_transfer_mode, block_writes]
+  - [CITUS_REPLICA_IDENTITY_MISSING, logs, shard_transfer_mode, block_writes, ALTER TABLE logs REPLICA IDENTITY FULL]

@@ -1,6 +1,6 @@
 have: {nodes: {c: null, w1: null, w2: null, w3: null}, shards: {c: null, w1: null, w2: null, w3: null}}
 steps:
-  - set the coordinator's address to 10.0.0.10 5432
-  - add w1
-  - add w2
-  - add w3
+  - [CITUS_COORDINATOR_SET_ADDRESS, 10.0.0.10 5432]
+  - [CITUS_NODE_ADD, w1]
+  - [CITUS_NODE_ADD, w2]
+  - [CITUS_NODE_ADD, w3]

@@ -1,4 +1,4 @@
 # a drain that failed leaves the node out of placement
 have: {nodes: {w2: {takes: false}}}
 steps:
-  - let w2 hold shards again
+  - [CITUS_NODE_ALLOW_SHARDS, w2]

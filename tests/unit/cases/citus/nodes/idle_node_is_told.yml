@@ -1,4 +1,4 @@
 have: {shards: {w3: {count: 0, bytes: 0}}}
 steps: []
 notes:
-  - "w3 holds no shards yet: only a rebalance moves those that there are"
+  - [CITUS_NODE_HAS_NO_SHARDS, w3]

@@ -5,4 +5,4 @@ have:
   shards: {w1: {count: 0, bytes: 0}, w2: {count: 0, bytes: 0}}
 steps: []
 notes:
-  - "w2 holds no shards yet: only a rebalance moves those that there are"
+  - [CITUS_NODE_HAS_NO_SHARDS, w2]

@@ -1,3 +1,3 @@
 have: {nodes: {w2: {active: false, synced: false}}}
 steps:
-  - activate w2
+  - [CITUS_NODE_ACTIVATE, w2]

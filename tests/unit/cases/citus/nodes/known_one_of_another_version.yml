@@ -1,4 +1,4 @@
 # the series of an upgrade: nodes change one after the other
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w2: {extension: 13.1-1}}}
 steps:
-  - add w3
+  - [CITUS_NODE_ADD, w3]

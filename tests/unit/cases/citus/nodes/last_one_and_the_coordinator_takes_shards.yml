@@ -1,7 +1,7 @@
 want: {nodes: {w2: null, w3: null, w1: {state: absent}}}
 have: {nodes: {c: {takes: true}, w2: null, w3: null}, shards: {w2: null, w3: null}, answers: {w2: null, w3: null}}
 steps:
-  - let w1 get no more shards
-  - move every shard off w1 (80 MB)
-  - wait until the shards have moved
-  - remove w1
+  - [CITUS_NODE_DISALLOW_SHARDS, w1]
+  - [CITUS_NODE_DRAIN, w1, 80 MB]
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_REMOVE, w1]

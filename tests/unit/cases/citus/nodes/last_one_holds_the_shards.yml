@@ -1,3 +1,4 @@
 want: {nodes: {w2: null, w3: null, w1: {state: absent}}}
 have: {nodes: {w2: null, w3: null}, shards: {w2: null, w3: null}, answers: {w2: null, w3: null}}
-refused: "w1 holds the last shards, and no other node could take them: add one first"
+refused:
+  - [CITUS_NO_DRAIN_TARGET, w1]

@@ -1,3 +1,3 @@
 have: {nodes: {w2: {synced: false}}}
 steps:
-  - wait until every node has the metadata
+  - CITUS_METADATA_WAIT

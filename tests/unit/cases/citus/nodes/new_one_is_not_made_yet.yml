@@ -2,6 +2,6 @@
 want: {check: true}
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {ok: false, message: connection refused, extension: null}}}
 steps:
-  - add w3
+  - [CITUS_NODE_ADD, w3]
 notes:
-  - w3 does not answer (connection refused)
+  - [CITUS_NODE_UNREACHABLE, w3, connection refused]

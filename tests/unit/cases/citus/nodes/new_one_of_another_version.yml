@@ -1,4 +1,5 @@
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: 12.1-1}}}
-refused: "w3 has Citus 12.1-1 and the coordinator 13.2-1: bring both to one version"
+refused:
+  - [CITUS_NODE_VERSION_MISMATCH, [w3, 12.1-1, 13.2-1]]
 notes:
-  - "w3 has Citus 12.1-1 and the coordinator 13.2-1: bring both to one version"
+  - [CITUS_NODE_VERSION_MISMATCH, [w3, 12.1-1, 13.2-1]]

@@ -1,4 +1,5 @@
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
-refused: "w3 has no extension citus in this database: CREATE EXTENSION citus there"
+refused:
+  - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]
 notes:
-  - "w3 has no extension citus in this database: CREATE EXTENSION citus there"
+  - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]

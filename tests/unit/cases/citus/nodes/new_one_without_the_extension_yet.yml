@@ -2,6 +2,6 @@
 want: {check: true}
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
 steps:
-  - add w3
+  - [CITUS_NODE_ADD, w3]
 notes:
-  - "w3 has no extension citus in this database: CREATE EXTENSION citus there"
+  - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]

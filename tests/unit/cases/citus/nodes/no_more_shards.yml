@@ -1,5 +1,5 @@
 want: {nodes: {w3: {shards: false}}}
 steps:
-  - let w3 get no more shards
-  - move every shard off w3 (80 MB)
-  - wait until the shards have moved
+  - [CITUS_NODE_DISALLOW_SHARDS, w3]
+  - [CITUS_NODE_DRAIN, w3, 80 MB]
+  - CITUS_MOVE_WAIT

@@ -1,2 +1,3 @@
 have: {port: 5433}
-refused: this server listens on port 5433 and the coordinator is to be reached at port 5432
+refused:
+  - [CITUS_COORDINATOR_PORT_MISMATCH, [5433, 5432]]

@@ -1,2 +1,3 @@
 want: {nodes: {w3: {state: absent}}, free_bytes: {w1: 50331648, w2: 50331647}}
-refused: "w2 has 48 MB free and would need about 48 MB for the shards of w3"
+refused:
+  - [CITUS_DISK_SPACE_INSUFFICIENT, [w2, 48 MB, 48 MB, w3]]

@@ -1,7 +1,7 @@
 want: {rebalance: true}
 have: {nodes: {w3: null}, shards: {w3: null}, job: {id: 7, state: running}, uneven: 4}
 steps:
-  - wait until the shards have moved
-  - add w3
-  - rebalance the shards
-  - wait until the shards have moved
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_ADD, w3]
+  - CITUS_REBALANCE_START
+  - CITUS_MOVE_WAIT

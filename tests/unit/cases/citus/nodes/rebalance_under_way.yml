@@ -2,4 +2,4 @@
 want: {rebalance: true}
 have: {job: {id: 7, state: running}}
 steps:
-  - wait until the shards have moved
+  - CITUS_MOVE_WAIT

@@ -2,6 +2,6 @@
 want: {rebalance: true}
 have: {nodes: {w2: {takes: false}}}
 steps:
-  - let w2 hold shards again
-  - rebalance the shards
-  - wait until the shards have moved
+  - [CITUS_NODE_ALLOW_SHARDS, w2]
+  - CITUS_REBALANCE_START
+  - CITUS_MOVE_WAIT

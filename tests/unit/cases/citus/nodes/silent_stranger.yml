@@ -4,7 +4,8 @@ have:
   nodes: {w2: null}
   shards: {w2: null}
   answers: {w3: {ok: false, message: timed out, extension: null, wal_level: null}}
-refused: 10.0.0.13 5432 does not answer (timed out)
+refused:
+  - [CITUS_NODE_UNREACHABLE, 10.0.0.13 5432, timed out]
 notes:
-  - "10.0.0.13 5432 is a node that the inventory lacks, with 8 shards: add its host, as absent if it is to be removed"
-  - 10.0.0.13 5432 does not answer (timed out)
+  - [CITUS_NODE_NOT_IN_INVENTORY, 10.0.0.13 5432, 8]
+  - [CITUS_NODE_UNREACHABLE, 10.0.0.13 5432, timed out]

@@ -1,5 +1,5 @@
 want: {nodes: {w3: {shards: false}}}
 have: {nodes: {w3: {takes: false}}}
 steps:
-  - move every shard off w3 (80 MB)
-  - wait until the shards have moved
+  - [CITUS_NODE_DRAIN, w3, 80 MB]
+  - CITUS_MOVE_WAIT

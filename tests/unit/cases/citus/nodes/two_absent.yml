@@ -1,8 +1,8 @@
 want: {nodes: {w2: {state: absent}, w3: {state: absent}}}
 steps:
-  - let w2 get no more shards
-  - let w3 get no more shards
-  - move every shard off w2, w3 (160 MB)
-  - wait until the shards have moved
-  - remove w2
-  - remove w3
+  - [CITUS_NODE_DISALLOW_SHARDS, w2]
+  - [CITUS_NODE_DISALLOW_SHARDS, w3]
+  - [CITUS_NODE_DRAIN, 'w2, w3', 160 MB]
+  - CITUS_MOVE_WAIT
+  - [CITUS_NODE_REMOVE, w2]
+  - [CITUS_NODE_REMOVE, w3]

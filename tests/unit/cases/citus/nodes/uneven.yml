@@ -1,5 +1,5 @@
 want: {rebalance: true}
 have: {uneven: 4}
 steps:
-  - rebalance the shards
-  - wait until the shards have moved
+  - CITUS_REBALANCE_START
+  - CITUS_MOVE_WAIT

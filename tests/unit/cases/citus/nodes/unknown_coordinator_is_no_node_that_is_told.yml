@@ -4,5 +4,5 @@ have:
   shards: {c: null, 10.0.0.9 5432: {count: 0, bytes: 0}}
   job: {id: 7, state: running}
 steps:
-  - wait until the shards have moved
-  - set the coordinator's address to 10.0.0.10 5432 (was 10.0.0.9 5432)
+  - CITUS_MOVE_WAIT
+  - [CITUS_COORDINATOR_SET_ADDRESS, [10.0.0.10 5432, 10.0.0.9 5432]]

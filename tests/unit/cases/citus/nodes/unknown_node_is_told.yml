@@ -1,4 +1,4 @@
 want: {nodes: {w3: null}}
 steps: []
 notes:
-  - "10.0.0.13 5432 is a node that the inventory lacks, with 8 shards: add its host, as absent if it is to be removed"
+  - [CITUS_NODE_NOT_IN_INVENTORY, 10.0.0.13 5432, 8]

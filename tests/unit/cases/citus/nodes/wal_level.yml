@@ -1,3 +1,4 @@
 want: {nodes: {w3: {state: absent}}}
 have: {answers: {w2: {wal_level: replica}}}
-refused: "w2 has wal_level replica: set it to logical, which needs a restart, or take shard_transfer_mode block_writes"
+refused:
+  - [CITUS_WAL_LEVEL_NOT_LOGICAL, w2, wal_level, replica, shard_transfer_mode, block_writes]

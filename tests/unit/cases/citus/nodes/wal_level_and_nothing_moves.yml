@@ -1,3 +1,3 @@
 have: {nodes: {w3: null}, shards: {w3: null}, answers: {w2: {wal_level: replica}}}
 steps:
-  - add w3
+  - [CITUS_NODE_ADD, w3]

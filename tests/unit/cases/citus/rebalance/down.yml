@@ -1,2 +1,3 @@
 have: {answers: {w2: {ok: false, message: connection refused}}}
-refused: w2 does not answer (connection refused)
+refused:
+  - [CITUS_NODE_UNREACHABLE, w2, connection refused]

@@ -1,3 +1,4 @@
 # without it nobody knows whether there is something to move
 have: {answers: {w1: {ok: false, message: timed out}}}
-refused: w1 does not answer (timed out)
+refused:
+  - [CITUS_NODE_UNREACHABLE, w1, timed out]

@@ -1,2 +1,3 @@
 have: {group: 2}
-refused: this server is a worker (group 2); shards are moved from the coordinator
+refused:
+  - [CITUS_NOT_COORDINATOR, 2]

@@ -1,4 +1,4 @@
 want: {stop: true}
 have: {job: {id: 7, state: running}}
 steps:
-  - end the shard moves of job 7
+  - [CITUS_REBALANCE_STOP, 7]

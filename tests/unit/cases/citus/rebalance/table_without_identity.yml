@@ -1,2 +1,3 @@
 have: {moves: [{tables: [users], bytes: 0, from: w1, to: w3}], bare: [logs]}
-refused: logs has no primary key and no replica identity
+refused:
+  - [CITUS_REPLICA_IDENTITY_MISSING, logs, shard_transfer_mode, block_writes, ALTER TABLE logs REPLICA IDENTITY FULL]

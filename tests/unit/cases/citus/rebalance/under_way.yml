@@ -1,3 +1,3 @@
 have: {job: {id: 7, state: running}}
 steps:
-  - wait until the shards have moved
+  - CITUS_MOVE_WAIT

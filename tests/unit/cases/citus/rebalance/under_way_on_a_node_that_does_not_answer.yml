@@ -1,4 +1,4 @@
 # what it waits for fails, and says why
 have: {job: {id: 7, state: running}, answers: {w2: {ok: false, message: connection refused}}}
 steps:
-  - wait until the shards have moved
+  - CITUS_MOVE_WAIT

@@ -1,3 +1,6 @@
 want: {settings: {work_mem: 8MB}, conf: {content: y}}
-have: {tls: {why: it has none}}
-steps: ['take a certificate of the CA: it has none', write /etc/postgresql/15/citus/conf.d/50-cistern.conf, reload 15/citus]
+have: {tls: {why: '[TLS_CERT_MISSING] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_MISSING, details]
+  - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,2 +1,4 @@
-have: {tls: {why: its certificate ends within 30 days}}
-steps: ['take a certificate of the CA: its certificate ends within 30 days', reload 15/citus]
+have: {tls: {why: '[TLS_CERT_EXPIRING] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_EXPIRING, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

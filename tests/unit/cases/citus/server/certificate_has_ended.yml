@@ -1,2 +1,4 @@
-have: {tls: {why: its certificate has ended}}
-steps: ['take a certificate of the CA: its certificate has ended', reload 15/citus]
+have: {tls: {why: '[TLS_CERT_EXPIRED] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_EXPIRED, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

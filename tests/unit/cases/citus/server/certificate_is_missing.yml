@@ -1,2 +1,4 @@
-have: {tls: {why: it has none}}
-steps: ['take a certificate of the CA: it has none', reload 15/citus]
+have: {tls: {why: '[TLS_CERT_MISSING] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_MISSING, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

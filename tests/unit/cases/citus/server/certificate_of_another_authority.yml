@@ -1,2 +1,4 @@
-have: {tls: {why: its certificate is of another CA}}
-steps: ['take a certificate of the CA: its certificate is of another CA', reload 15/citus]
+have: {tls: {why: '[TLS_CERT_OTHER_CA] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_OTHER_CA, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,2 +1,4 @@
-have: {tls: {why: its certificate does not name 10.0.0.1}}
-steps: ['take a certificate of the CA: its certificate does not name 10.0.0.1', reload 15/citus]
+have: {tls: {why: '[TLS_CERT_NAME_MISMATCH] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_NAME_MISMATCH, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

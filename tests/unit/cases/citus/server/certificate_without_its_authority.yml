@@ -1,2 +1,4 @@
-have: {tls: {why: its CA is not on the controller}}
-steps: ['take a certificate of the CA: its CA is not on the controller', reload 15/citus]
+have: {tls: {why: '[TLS_CA_MISSING] details'}}
+steps:
+  - [TLS_INSTALL_CERTIFICATE, TLS_CA_MISSING, details]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -6,7 +6,7 @@ have:
   unit: {active: inactive}
   files: {/etc/postgresql/15/citus/pg_hba.conf: null, /etc/postgresql/15/citus/pg_ident.conf: null}
 steps:
-  - create the database cluster 15/citus in /var/lib/postgresql/15/citus, with checksums
-  - write /etc/postgresql/15/citus/pg_hba.conf
-  - write /etc/postgresql/15/citus/pg_ident.conf
-  - start 15/citus
+  - [CITUS_CLUSTER_CREATE, 15/citus, /var/lib/postgresql/15/citus]
+  - [FILE_WRITE, /etc/postgresql/15/citus/pg_hba.conf]
+  - [FILE_WRITE, /etc/postgresql/15/citus/pg_ident.conf]
+  - [UNIT_START, 15/citus]

@@ -1,2 +1,4 @@
 have: {files: {/etc/postgresql/15/citus/pg_hba.conf: {mode: '0644'}}}
-steps: [write /etc/postgresql/15/citus/pg_hba.conf, reload 15/citus]
+steps:
+  - [FILE_WRITE, /etc/postgresql/15/citus/pg_hba.conf]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

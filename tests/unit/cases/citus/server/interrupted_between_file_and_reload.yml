@@ -1,3 +1,4 @@
 # the server has read what was there before, certificates too
 have: {unread: true}
-steps: [reload 15/citus]
+steps:
+  - [CITUS_RELOAD_CONFIG, 15/citus]

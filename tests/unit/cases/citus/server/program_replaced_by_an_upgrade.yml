@@ -1,3 +1,4 @@
 want: {restart: true}
 have: {versions: {postgresql: ['15.19', '15.20']}}
-steps: ['restart 15/citus: postgresql: 15.19 -> 15.20']
+steps:
+  - [UNIT_RESTART, [15/citus, postgresql, '15.19', '15.20']]

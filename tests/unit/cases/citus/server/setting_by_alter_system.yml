@@ -1,3 +1,4 @@
 have: {running: {settings: {work_mem: {shown: 64MB, sourcefile: /var/lib/postgresql/15/citus/postgresql.auto.conf}}}}
 steps: []
-notes: ['work_mem is 64MB by /var/lib/postgresql/15/citus/postgresql.auto.conf, not by the inventory: ALTER SYSTEM RESET work_mem']
+notes:
+  - [CITUS_SETTING_OVERRIDDEN, work_mem, 64MB, /var/lib/postgresql/15/citus/postgresql.auto.conf, ALTER SYSTEM RESET work_mem]

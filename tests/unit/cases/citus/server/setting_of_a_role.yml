@@ -1,3 +1,4 @@
 have: {running: {settings: {work_mem: {shown: 64MB, source: user, sourcefile: null}}}}
 steps: []
-notes: ['work_mem is 64MB by the role postgres, not by the inventory: ALTER ROLE postgres RESET work_mem']
+notes:
+  - [CITUS_SETTING_OVERRIDDEN, work_mem, 64MB, postgres, ALTER ROLE postgres RESET work_mem]

@@ -2,4 +2,5 @@
 want: {restart: true}
 have: {running: {settings: {max_files_per_process: {setting: '1000', shown: '1000', pending_restart: true,
                                                     sourcefile: /etc/postgresql/15/citus/postgresql.conf}}}}
-steps: ['restart 15/citus: max_files_per_process is no longer 1000']
+steps:
+  - [UNIT_RESTART, [15/citus, max_files_per_process, 1000]]

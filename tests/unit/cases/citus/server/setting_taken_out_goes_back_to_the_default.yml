@@ -9,6 +9,6 @@ have:
         pending_restart: false
         sourcefile: /etc/postgresql/15/citus/conf.d/50-cistern.conf
 steps:
-  - write /etc/postgresql/15/citus/conf.d/50-cistern.conf
-  - reload 15/citus
-  - 'waits for a restart of 15/citus: max_locks_per_transaction is no longer 256'
+  - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
+  - [CITUS_RELOAD_CONFIG, 15/citus]
+  - [CITUS_RESTART_PENDING, [15/citus, max_locks_per_transaction, 256]]

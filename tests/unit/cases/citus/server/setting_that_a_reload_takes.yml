@@ -1,2 +1,4 @@
 want: {settings: {work_mem: 8MB}, conf: {content: y}}
-steps: [write /etc/postgresql/15/citus/conf.d/50-cistern.conf, reload 15/citus]
+steps:
+  - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
+  - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,6 +1,6 @@
 want: {settings: {max_connections: 200}, conf: {content: y}}
 have: {meant: {max_connections: '200'}}
 steps:
-  - write /etc/postgresql/15/citus/conf.d/50-cistern.conf
-  - reload 15/citus
-  - 'waits for a restart of 15/citus: max_connections: 100 -> 200'
+  - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
+  - [CITUS_RELOAD_CONFIG, 15/citus]
+  - [CITUS_RESTART_PENDING, [15/citus, max_connections, 100, 200]]

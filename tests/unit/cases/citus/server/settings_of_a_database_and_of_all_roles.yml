@@ -5,5 +5,5 @@ have:
       shared_buffers: {shown: 16MB, source: global, sourcefile: null}
 steps: []
 notes:
-  - 'shared_buffers is 16MB by all roles, not by the inventory: ALTER ROLE ALL RESET shared_buffers'
-  - 'work_mem is 64MB by the database postgres, not by the inventory: ALTER DATABASE postgres RESET work_mem'
+  - [CITUS_SETTING_OVERRIDDEN, shared_buffers, 16MB, ALTER ROLE ALL RESET shared_buffers]
+  - [CITUS_SETTING_OVERRIDDEN, work_mem, 64MB, postgres, ALTER DATABASE postgres RESET work_mem]

@@ -1,2 +1,3 @@
 have: {running: null, versions: {}, unit: {active: inactive}}
-steps: [start 15/citus]
+steps:
+  - [UNIT_START, 15/citus]

@@ -1,4 +1,5 @@
 want: {members: {column: user_id}}
 refused:
-  - "members is distributed by conversation_id and should be by user_id: SELECT alter_distributed_table('public.members',
-    distribution_column := 'user_id')"
+  - - CITUS_DISTRIBUTION_COLUMN_MISMATCH
+    - [members, conversation_id, user_id]
+    - 'SELECT alter_distributed_table(''public.members'', distribution_column := ''user_id'')'

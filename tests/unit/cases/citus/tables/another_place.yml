@@ -1,4 +1,6 @@
 have: {messages: {colocation: 9}}
 refused:
-  - "messages is not colocated with members: SELECT alter_distributed_table('public.messages', colocate_with :=
-    'public.members')"
+  - - CITUS_TABLE_NOT_COLOCATED
+    - messages
+    - members
+    - 'SELECT alter_distributed_table(''public.messages'', colocate_with := ''public.members'')'

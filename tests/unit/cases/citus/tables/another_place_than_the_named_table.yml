@@ -1,2 +1,6 @@
 have: {unread: {colocation: 9}}
-refused: ["unread is not colocated with users"]
+refused:
+  - - CITUS_TABLE_NOT_COLOCATED
+    - unread
+    - users
+    - 'SELECT alter_distributed_table(''public.unread'', colocate_with := ''public.users'')'

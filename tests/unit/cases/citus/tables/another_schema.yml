@@ -2,4 +2,4 @@ want: {audit.log: {column: user_id, colocate_with: public.users}}
 have: {audit.log: {columns: {user_id: bigint}}}
 fresh: [audit.log]
 steps:
-  - distribute audit.log by user_id, together with users
+  - [CITUS_TABLE_DISTRIBUTE, [audit.log, user_id, users]]

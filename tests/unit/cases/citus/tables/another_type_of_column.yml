@@ -1,5 +1,4 @@
 have: {messages: {columns: {conversation_id: integer}}}
 fresh: [messages]
 refused:
-  - "messages cannot lie with members: conversation_id is integer and conversation_id is bigint; both have to be of one
-    type"
+  - [CITUS_COLOCATION_TYPE_MISMATCH, [messages, members, conversation_id, integer, conversation_id, bigint]]

@@ -1,2 +1,3 @@
 want: {unread: {colocate_with: countries}}
-refused: ["citus_tables.unread.colocate_with is countries, a reference table: only distributed ones lie together"]
+refused:
+  - [CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED, citus_tables.unread.colocate_with, countries, reference]

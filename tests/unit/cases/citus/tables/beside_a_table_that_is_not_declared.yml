@@ -1,4 +1,4 @@
 want: {users: null}
 fresh: [unread]
 steps:
-  - distribute unread by user_id, together with users
+  - [CITUS_TABLE_DISTRIBUTE, [unread, user_id, users]]

@@ -1,6 +1,6 @@
 have: {users: null}
 fresh: [unread]
 steps:
-  - distribute unread by user_id, in 8 shards
+  - [CITUS_TABLE_DISTRIBUTE, [unread, user_id, 8]]
 notes:
-  - "not there yet: users; run again when the application has made them"
+  - [CITUS_TABLE_MISSING, users]

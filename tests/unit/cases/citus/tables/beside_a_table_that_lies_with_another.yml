@@ -2,4 +2,4 @@ want: {devices: {column: user_id, colocate_with: unread}}
 have: {devices: {columns: {user_id: bigint}}}
 fresh: [devices]
 steps:
-  - distribute devices by user_id, together with users
+  - [CITUS_TABLE_DISTRIBUTE, [devices, user_id, users]]

@@ -1,2 +1,3 @@
 want: {users: {shard_count: null, colocate_with: unread}}
-refused: ["citus_tables.unread.colocate_with leads in a circle of users, unread"]
+refused:
+  - [CITUS_COLOCATION_CYCLE, citus_tables.unread.colocate_with, 'users, unread']

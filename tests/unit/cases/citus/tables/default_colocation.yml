@@ -2,4 +2,4 @@ want: {devices: {type: distributed, column: device_id}}
 have: {devices: {columns: {device_id: text}}}
 fresh: [devices]
 steps:
-  - distribute devices by device_id
+  - [CITUS_TABLE_DISTRIBUTE, [devices, device_id]]

@@ -1,2 +1,3 @@
 want: {countries: {type: distributed, column: code}}
-refused: ["countries is a reference table and should be distributed: SELECT undistribute_table('public.countries'), then"]
+refused:
+  - [CITUS_TABLE_TYPE_MISMATCH, [countries, reference, distributed], SELECT undistribute_table('public.countries')]

@@ -1,2 +1,3 @@
 have: {unread: {type: single-shard}}
-refused: ["unread is a single-shard table and should be distributed"]
+refused:
+  - [CITUS_TABLE_TYPE_MISMATCH, [unread, single-shard, distributed], SELECT undistribute_table('public.unread')]

@@ -2,7 +2,7 @@
 have: {conversations: null}
 fresh: [messages, members]
 steps:
-  - distribute members by conversation_id, in 16 shards
-  - distribute messages by conversation_id, together with members
+  - [CITUS_TABLE_DISTRIBUTE, [members, conversation_id, 16]]
+  - [CITUS_TABLE_DISTRIBUTE, [messages, conversation_id, members]]
 notes:
-  - "not there yet: conversations; run again when the application has made them"
+  - [CITUS_TABLE_MISSING, conversations]

@@ -1,3 +1,4 @@
 fresh: [conversations, messages]
 keys: [[conversations, [conversation_id], messages, [conversation_id]]]
-refused: ["the foreign keys of messages, conversations lead in a circle: drop one of them, run, and add it again"]
+refused:
+  - [CITUS_FK_CYCLE, 'messages, conversations']

@@ -1,4 +1,4 @@
 fresh: [messages, unread]
 steps:
-  - distribute unread by user_id, together with users
-  - distribute messages by conversation_id, together with members
+  - [CITUS_TABLE_DISTRIBUTE, [unread, user_id, users]]
+  - [CITUS_TABLE_DISTRIBUTE, [messages, conversation_id, members]]

@@ -1,6 +1,6 @@
 have: {countries: {unique: [[code], [name]]}}
 fresh: [countries, users, unread]
 steps:
-  - make countries a reference table
-  - distribute users by user_id, in 8 shards
-  - distribute unread by user_id, together with users
+  - [CITUS_TABLE_MAKE_REFERENCE, countries]
+  - [CITUS_TABLE_DISTRIBUTE, [users, user_id, 8]]
+  - [CITUS_TABLE_DISTRIBUTE, [unread, user_id, users]]

@@ -1,2 +1,3 @@
 want: {countries: {type: local}}
-refused: ["countries is a reference table and should be local: SELECT undistribute_table('public.countries')"]
+refused:
+  - [CITUS_TABLE_TYPE_MISMATCH, [countries, reference, local], SELECT undistribute_table('public.countries')]

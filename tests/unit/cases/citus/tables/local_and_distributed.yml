@@ -1,2 +1,3 @@
 want: {unread: {type: local, column: null, colocate_with: null}}
-refused: ["unread is distributed by user_id and should be local: SELECT undistribute_table('public.unread')"]
+refused:
+  - [CITUS_TABLE_TYPE_MISMATCH, [unread, user_id, local], SELECT undistribute_table('public.unread')]

@@ -4,5 +4,5 @@ have: {languages: {columns: {code: text}}}
 fresh: [languages]
 keys: [[settings, [key], languages, [code]]]
 steps:
-  - make languages a reference table
+  - [CITUS_TABLE_MAKE_REFERENCE, languages]
 settings: {enable_local_reference_table_foreign_keys: ["on"]}

@@ -1,2 +1,3 @@
 want: {unread: {colocate_with: userss}}
-refused: ["citus_tables.unread.colocate_with is userss, which is no table; is it users?"]
+refused:
+  - [CITUS_COLOCATION_TARGET_UNKNOWN, citus_tables.unread.colocate_with, userss, users]

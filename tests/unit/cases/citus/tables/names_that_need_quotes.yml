@@ -5,6 +5,6 @@ have:
   App.Message:
     {quoted: '"App"."Message"', type: distributed, column: senderId, colocation: 9, shards: 4, columns: {senderId: bigint}}
 refused:
-  - >-
-    App.Message is distributed by senderId and should be by it's: SELECT alter_distributed_table('"App"."Message"',
-    distribution_column := 'it''s')
+  - - CITUS_DISTRIBUTION_COLUMN_MISMATCH
+    - [App.Message, senderId, it's]
+    - 'SELECT alter_distributed_table(''"App"."Message"'', distribution_column := ''it''''s'')'

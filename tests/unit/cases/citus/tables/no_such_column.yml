@@ -1,3 +1,4 @@
 want: {messages: {column: conversation}}
 fresh: [messages]
-refused: ["messages has no column conversation, it has conversation_id, message_id"]
+refused:
+  - [CITUS_COLUMN_NOT_FOUND, messages, conversation, 'conversation_id, message_id']

@@ -1,3 +1,4 @@
 have: {unread: {kind: other}}
 fresh: [unread]
-refused: ["unread is no table, and only tables can be distributed"]
+refused:
+  - [CITUS_RELATION_NOT_TABLE, unread]

@@ -1,4 +1,4 @@
 want: {reactions: {column: conversation_id, colocate_with: conversation}, devices: {column: user_id}}
 steps: []
 notes:
-  - "not there yet: reactions, devices; run again when the application has made them"
+  - [CITUS_TABLE_MISSING, 'reactions, devices']

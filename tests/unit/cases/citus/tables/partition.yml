@@ -1,3 +1,4 @@
 want: {messages_1: {column: conversation_id, colocate_with: conversation}}
 have: {messages_1: {partition_of: public.messages}}
-refused: ["messages_1 is a partition of messages, which is to be declared instead"]
+refused:
+  - [CITUS_TABLE_IS_PARTITION, [messages_1, messages]]

@@ -1,3 +1,4 @@
 fresh: [countries, users, unread]
 keys: [[countries, [code], settings, [key]]]
-refused: ["countries references settings (countries_settings_fkey), which stays local: make it a reference table too"]
+refused:
+  - [CITUS_FK_REFERENCE_TO_LOCAL, countries, settings, countries_settings_fkey]

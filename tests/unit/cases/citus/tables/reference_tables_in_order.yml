@@ -3,5 +3,5 @@ have: {cities: {columns: {code: text}}, regions: {columns: {code: text}}}
 fresh: [cities, regions]
 keys: [[cities, [code], regions, [code]]]
 steps:
-  - make regions a reference table
-  - make cities a reference table
+  - [CITUS_TABLE_MAKE_REFERENCE, regions]
+  - [CITUS_TABLE_MAKE_REFERENCE, cities]

@@ -1,4 +1,4 @@
 want: {countries: {type: local}}
 fresh: [countries, users, unread]
 refused:
-  - "users references countries (users_countries_fkey), which stays local: make it a reference table, or drop the key"
+  - [CITUS_FK_DISTRIBUTED_TO_LOCAL, users, countries, users_countries_fkey]

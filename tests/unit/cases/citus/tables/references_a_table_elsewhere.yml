@@ -1,5 +1,4 @@
 fresh: [members]
 keys: [[members, [user_id], users, [user_id]]]
 refused:
-  - "members references users (members_users_fkey), and the two are not colocated: write colocate_with: users, or drop
-    the key"
+  - [CITUS_FK_NOT_COLOCATED, members, users, members_users_fkey, colocate_with]

@@ -2,4 +2,4 @@ have: {messages: {columns: {conversation_id: bigint, message_id: bigint, parent:
 fresh: [messages]
 keys: [[messages, [conversation_id, parent], messages, [conversation_id, message_id]]]
 steps:
-  - distribute messages by conversation_id, together with members
+  - [CITUS_TABLE_DISTRIBUTE, [messages, conversation_id, members]]

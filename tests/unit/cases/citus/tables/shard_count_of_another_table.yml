@@ -1,2 +1,3 @@
 want: {unread: {colocate_with: public.users, shard_count: 8}}
-refused: ["citus_tables: unread takes its shard_count from public.users; take one of the two out"]
+refused:
+  - [CITUS_SHARD_COUNT_INHERITED, citus_tables, unread, shard_count, public.users]

@@ -1,2 +1,3 @@
 want: {messages: {shard_count: 8}}
-refused: ["citus_tables: members, messages, conversations lie together and have one shard_count, which is one of [8, 16]"]
+refused:
+  - [CITUS_SHARD_COUNT_CONFLICT, citus_tables, 'members, messages, conversations', shard_count, '[8, 16]']

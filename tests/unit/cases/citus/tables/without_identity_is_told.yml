@@ -1,5 +1,4 @@
 have: {messages: {identified: false, unique: []}}
 steps: []
 notes:
-  - "messages has no primary key and no replica identity, without which its shards cannot move:
-    ALTER TABLE public.messages REPLICA IDENTITY FULL"
+  - [CITUS_REPLICA_IDENTITY_MISSING, messages, ALTER TABLE public.messages REPLICA IDENTITY FULL]

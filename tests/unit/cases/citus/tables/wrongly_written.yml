@@ -7,10 +7,10 @@ want:
   f: {}
   public.users: {column: user_id}
 refused:
-  - "citus_tables: a has no key 'kind'"
-  - "citus_tables: b has the type 'spread'; write distributed or reference or local"
-  - "citus_tables: c is reference and has no column; take it out, or write type: distributed"
-  - "citus_tables: d has the shard_count 'many'; write a whole number from 1 on"
-  - "citus_tables: e has the shard_count 0"
-  - "citus_tables: f has no column; write the one that its rows are distributed by"
-  - "citus_tables: public.users is written twice, with its schema and without; take one of the two out"
+  - [VAR_UNKNOWN_KEY, citus_tables, a, kind]
+  - [VAR_INVALID_CHOICE, citus_tables, b, spread, distributed, reference, local]
+  - [CITUS_TABLE_OPTION_NOT_APPLICABLE, citus_tables, c, reference, column]
+  - [CITUS_SHARD_COUNT_INVALID, citus_tables, d, shard_count, many]
+  - [CITUS_SHARD_COUNT_INVALID, citus_tables, e, shard_count, 0]
+  - [CITUS_DISTRIBUTION_COLUMN_REQUIRED, citus_tables, f]
+  - [CITUS_TABLE_DUPLICATE, citus_tables, public.users]
