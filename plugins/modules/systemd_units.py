@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts as 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, lock
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default, with_prefix
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
@@ -132,8 +132,7 @@ def change(module, want: Want, have, secret, apt):
     try:
         converge(module, steps, each(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result)
     except RuntimeError as error:
-        message = with_prefix("To", with_default("[UNIT_COMMAND_FAILED]", error))
-        module.fail_json(msg=message, changed=True, steps=result["steps"], **apt)
+        module.fail_json(msg=with_prefix("To", error), changed=True, steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)
 
 

@@ -4,6 +4,9 @@ import json
 
 from inventory import host_vars_of
 
+# An overloaded test machine must not cause findings.
+RELAXED_THRESHOLDS = dict.fromkeys(("ping_ms", "connect_ms", "slow_command_ms", "latency_event_ms", "fork_ms"), 60000)
+
 
 class Look:
     """What a run of the doctor told: its exit code, its output, its document."""
@@ -33,10 +36,11 @@ def look(playbook, inventory, path, options=(), *, hidden=(), **more):
         for name, value in host_vars.items()
         if name.endswith("_password")
     }
-    # how quick this machine is, is not what is asked
-    slow = {"ping_ms": 1000, "connect_ms": 5000, "slow_command_ms": 5000, "latency_event_ms": 5000}
-    process = playbook.start({"doctor_json": str(path), "doctor_thresholds": slow, **more}, options, name="doctor")
+    variables = {"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS, **more}
+    path.unlink(missing_ok=True)
+    process = playbook.start(variables, options, name="doctor")
     output = process.communicate(timeout=300)[0]
+    assert path.exists(), output
     text = path.read_text(encoding="utf-8")
     told = [secret for secret in {*secrets, *hidden} if secret in output or secret in text]
     assert secrets and told == []

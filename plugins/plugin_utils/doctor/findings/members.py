@@ -4,6 +4,7 @@ import collections
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -61,7 +62,7 @@ def clusters(case):
                 now = shape.shape(deployment, {"nodes": views})
             except Refused as error:
                 # whom it is about comes first; the others are judged without it
-                named = [each for each in answering if str(error).startswith(f"{hosts[each]} ")]
+                named = [each for each in answering if text_of(error).startswith(f"{hosts[each]} ")]
                 endpoint = (named or [*answering])[0]
                 foreign[hosts[endpoint]] = str(error)
                 views[endpoint] = {"answers": False, "why": ""}

@@ -1,0 +1,115 @@
+"""Doctor findings for faults in a real Sentinel deployment. Each test undoes its fault."""
+
+import pytest
+import redis
+from local_deployment import Deployment
+from local_doctor import diagnose
+from waiting import wait_for
+
+WRONG_PASSWORD = "an-incorrect-password"
+
+
+@pytest.fixture(scope="module")
+def deployment(module_network):
+    deployment = Deployment(module_network, 3, redis_mode="sentinel")
+    # A slow test machine must not cause a failover.
+    deployment.variables["redis_sentinel_config"] = {"down-after-milliseconds": 60000}
+    for number, instance in enumerate(deployment.instances, start=101):
+        # The first address replaces 127.0.0.1, which all local hosts share.
+        instance.variables["redis_bind"] = [f"{module_network.prefix}.{number}", instance.address]
+    return deployment.converge()
+
+
+@pytest.fixture(autouse=True)
+def wait_until_healthy(deployment):
+    def is_healthy(sentinel):
+        peers = str(sentinel.call("SENTINEL", "SENTINELS", "cache"))
+        return peers.count("runid") == 2 and "s_down" not in peers
+
+    primary, *replicas = deployment.instances
+    wait_for(lambda: all(replica.is_replica_of(primary) for replica in replicas), 60)
+    wait_for(lambda: all(map(is_healthy, deployment.sentinels)), 60)
+
+
+def write_env_file(deployment, directory, **overrides):
+    """Write an application's .env and return the probe's `app` option, which expects the correct values."""
+    values = {
+        "REDIS_SENTINELS": ",".join(f"{sentinel.address}:{sentinel.port}" for sentinel in deployment.sentinels),
+        "REDIS_SENTINEL_MASTER": "cache",
+    }
+    secrets = {
+        "REDIS_PASSWORD": deployment.instances[0].password,
+        "REDIS_SENTINEL_PASSWORD": deployment.sentinels[0].password,
+    }
+    path = directory / ".env"
+    path.write_text("".join(f"{name}={value}\n" for name, value in (values | secrets | overrides).items()))
+    path.chmod(0o600)
+    return {"path": str(path), "values": values, "secrets": secrets}
+
+
+def test_healthy_deployment_has_no_problems(deployment, tmp_path):
+    found = diagnose(deployment, write_env_file(deployment, tmp_path))
+    assert found.critical == found.of("warning") == set(), found.output
+
+
+@pytest.mark.parametrize(
+    ("variable", "value", "finding"),
+    [
+        ("REDIS_PASSWORD", WRONG_PASSWORD, "env-password-refused"),
+        ("REDIS_SENTINEL_PASSWORD", WRONG_PASSWORD, "env-sentinel-password-refused"),
+        ("REDIS_SENTINEL_MASTER", "unknown", "env-sentinel-master"),
+    ],
+)
+def test_reports_wrong_value_in_env_file(deployment, tmp_path, variable, value, finding):
+    found = diagnose(deployment, write_env_file(deployment, tmp_path, **{variable: value}), hidden=[WRONG_PASSWORD])
+    assert found.critical == {(finding, "cache1")}, found.output
+    assert ("env-differs", "cache1") in found.of("warning")
+
+
+def test_reports_changed_password_and_bind_address(deployment):
+    _primary, locked, unbound = deployment.instances
+    addresses = unbound.variables["redis_bind"]
+    unbound.call("CONFIG SET", "bind", addresses[0])
+    locked.call("CONFIG SET", "requirepass", WRONG_PASSWORD)
+    try:
+        found = diagnose(deployment, hidden=[WRONG_PASSWORD])
+    finally:
+        unbound.client(host=addresses[0]).config_set("bind", " ".join(addresses))
+        locked.client(password=WRONG_PASSWORD).config_set("requirepass", locked.password)
+    assert found.critical == {("redis-password-refused", locked.name), ("redis-not-listening", unbound.name)}
+    assert ("redis-drift", unbound.name) in found.of("note")
+
+
+def test_reports_full_memory(deployment):
+    primary = deployment.instances[0]
+    client = primary.client()
+    previous = client.config_get("maxmemory", "maxmemory-policy")
+    client.config_set("maxmemory-policy", "noeviction")
+    try:
+        client.mset({f"message:{number}": "x" * 1000 for number in range(6000)})
+        # Below the size of the data, so that released buffers cannot make room.
+        client.config_set("maxmemory", "5mb")
+        with pytest.raises(redis.ResponseError, match="maxmemory"):
+            client.set("message:new", "x")
+        found = diagnose(deployment)
+    finally:
+        for name, value in previous.items():
+            client.config_set(name, value)
+        client.flushall()
+    assert found.critical == {("memory-full", primary.name)}, found.output
+
+
+def test_reports_lost_sentinel_quorum(deployment):
+    survivor, *killed = deployment.sentinels
+    for sentinel in killed:
+        sentinel.service.kill()
+    try:
+        survivor.call("SENTINEL", "SET", "cache", "down-after-milliseconds", 3000)
+        wait_for(lambda: str(survivor.call("SENTINEL", "SENTINELS", "cache")).count("s_down") == 2, 60)
+        found = diagnose(deployment)
+    finally:
+        survivor.call("SENTINEL", "SET", "cache", "down-after-milliseconds", 60000)
+        for sentinel in killed:
+            sentinel.service.start()
+    assert found.critical == {("sentinel-no-quorum", survivor.name)}, found.output
+    assert found.of("warning") == {("sentinel-failed", sentinel.name) for sentinel in killed}

@@ -1,0 +1,57 @@
+"""Run the doctor's probe module and findings against a local_deployment.Deployment.
+
+Machine and package evidence is replaced with healthy values, so that findings do not depend on the test machine.
+"""
+
+import json
+from unittest import mock
+
+import doctor_evidence
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected, judge, report
+from doctor_look import RELAXED_THRESHOLDS, Look
+
+OVERRIDES = {
+    "module_utils.doctor.machine.observe": doctor_evidence.machine,
+    "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
+    "module_utils.doctor.service.package": lambda _name: {"version": "", "offered": ""},
+}
+# CPU usage is meaningless without a sampling interval.
+THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_share": float("inf")}
+
+
+def diagnose(deployment, app=None, hidden=()):
+    """Return a Look without an exit code. Fail if it contains a server password or one of the `hidden` strings.
+
+    `app` is doctor_probe's option of that name; it is probed on the first host.
+    """
+    declared, hosts, evidence = deployment.describe(), {}, {}
+    uses_tls = expected.tls.links(declared["tls"])
+    sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
+    for instance in deployment.instances:
+        host, variables = instance.host, _Variables(instance)
+        parts = {"redis": expected.redis(variables, uses_tls)}
+        if host in sentinel_hosts:
+            parts["sentinel"] = expected.sentinel(variables, uses_tls)
+        if app and not hosts:
+            parts["app"] = app
+        with mock.patch.dict(host.overrides, OVERRIDES):
+            evidence[host.name] = host.run("doctor_probe", parts)["evidence"]
+        options = expected.options(declared, "redis", instance.username is None)
+        parts["redis"].update(deployment=deployment.name, mode=declared["mode"], options=options)
+        hosts[host.name] = {**host.relocate(parts), "machine": f"{host.address} 22"}
+    want = {"inventory": "-i inventory.yml", "deployments": {deployment.name: declared}, "sentinels": {}, "cluster": {}}
+    findings = judge.judge({**want, "hosts": hosts, "limits": THRESHOLDS}, evidence)
+    output, document = "\n".join(report.lines(findings, evidence)), report.document(findings, evidence, "")
+    secrets = {*hidden, *(server.password for server in deployment.instances + deployment.sentinels)}
+    assert [secret for secret in secrets if secret in output + json.dumps([document, evidence])] == []
+    return Look(None, output, document)
+
+
+class _Variables:
+    """Replaces expected.Variables, which needs Ansible's templar."""
+
+    def __init__(self, instance):
+        self._variables = instance.role_variables()
+
+    def __getitem__(self, expression):
+        return self._variables.evaluate("{{ " + expression + " }}")
