@@ -48,6 +48,7 @@ nav:
       - All pages: README.md
       - Overview: overview.md
       - The lab: lab.md
+      - testing.md
       - changes.md
   - Redis:
       - redis.md

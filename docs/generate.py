@@ -10,6 +10,7 @@ import sys
 from generator.app_env import baseline
 from generator.cache import families
 from generator.changelog import changelog
+from generator.codes import codes
 from generator.dashboards import dashboards
 from generator.directives import directives
 from generator.modules import filters, modules
@@ -32,6 +33,7 @@ def pages():
         "firewall.md": variables("firewall"),
         "health.md": variables("health"),
         "modules.md": modules(),
+        "codes.md": codes(),
         "filters.md": filters(),
     }
 

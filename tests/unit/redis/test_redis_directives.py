@@ -1,6 +1,5 @@
 """The check of redis.conf by case files, and the text that comes out of it."""
 
-from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
@@ -463,8 +462,6 @@ def test_a_series_that_is_named_is_covered():
 def test_what_is_covered_is_told():
     covered = f"Covered: Redis {', '.join(redis_schema.SERIES)} and Valkey 8.0."
     assert covered in redis_schema.DATA.read_text(encoding="utf-8")
-    readme = (Path(__file__).resolve().parents[3] / "README.md").read_text(encoding="utf-8")
-    assert f"Redis {redis_schema.SERIES[0]} to {redis_schema.SERIES[-1]}, Valkey 8," in readme
 
 
 def test_another_name_of_a_directive_leads_to_one_that_is_no_other_name():

@@ -1,0 +1,5 @@
+minor_changes:
+  - Errors, warnings and steps start with a stable code such as ``[VAR_UNKNOWN]``. Scripts should match the code instead of the text.
+  - "``make setup`` only creates ``.venv`` and no longer needs root. ``make setup-lab`` and ``make setup-test`` install the rest."
+  - The lab and the tests use the vendor's Citus packages by default. ``CITUS_TEST_REQUIRE_REAL=1`` disables the fallback to the stand-in.
+  - "``make test`` runs lint, unit, integration and smoke tests, and ``make test-all`` runs everything. A stage that did not run is a failure."
