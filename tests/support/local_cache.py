@@ -1,0 +1,67 @@
+"""Run the cache modules against servers from local_redis, with the arguments that their action plugins pass.
+
+cache = LocalCache([primary, replica], {"message": {"warm": {"file": "/path/rows.jsonl"}}})
+on_primary, on_replica = cache.warm()
+on_primary, on_replica = cache.invalidate(family="message", check=True)
+report = cache.report()
+"""
+
+import shutil
+from unittest import mock
+
+from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
+from ansible_collections.cistern.core.plugins.filter.cache_warm import cache_warm_files, cache_warm_request
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation, policy, report
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+
+
+def _connection(server):
+    return {"addresses": [server.address], "port": server.port, "password": server.password}
+
+
+class LocalCache:
+    """A deployment named `cache`. `families` is its cache_families variable."""
+
+    def __init__(self, servers, families=None):
+        self.servers = servers
+        baseline = {name: role_files.derived("cache")[f"__{name}_baseline"] for name in policy.LAYERS}
+        self.policy = policy.resolved("cache", {"cache_families": families or {}}, baseline)
+
+    def invalidate(self, check=False, **variables):
+        """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""
+        request, errors = invalidation.request(variables, {"cache": self.policy})
+        assert errors == []
+        arguments = {"targets": request["targets"], "flush": request["flush"]}
+        return [server.host.run("cache_invalidate", arguments | _connection(server), check) for server in self.servers]
+
+    def report(self, **options):
+        """Run cache_report on each server and return the combined report."""
+        nodes = [server.member for server in self.servers]
+        arguments = {"policy": self.policy, "nodes": nodes, "seconds": 0, **options}
+        # The module would lower the priority of the test process permanently.
+        with mock.patch("os.nice"):
+            results = {
+                server.name: server.host.run("cache_report", {**arguments, **_connection(server), "host": server.name})
+                for server in self.servers
+            }
+        return report.report("cache", self.policy, results)
+
+    def warm(self, names="", check=False, **options):
+        """Return the result of cache_warm for each server. `names` is cache_warm_families."""
+        request = cache_warm_request({"cache": self.policy}, "cache", names)
+        assert request["errors"] == []
+        families = request["families"]
+        files = {each["family"]: each["file"] for each in cache_warm_files(families)}
+        # One poll covers the whole job, so each result is final.
+        arguments = {"deployment": "cache", "name": "redis", "families": families, "files": files, "poll": 300}
+        if check:
+            arguments["samples"] = {name: warm_action._sample(families[name], path) for name, path in files.items()}
+        results = []
+        for server in self.servers:
+            data = server.host.make_directory("warm-data")
+            for name, path in files.items():
+                shutil.copy(path, data / f"{name}.jsonl")
+            paths = {"data_dir": str(data), "state_dir": str(server.host.path("warm-state"))}
+            connection = {"host": server.address, "port": server.port, "password": server.password}
+            results.append(server.host.run("cache_warm", arguments | paths | connection | options, check))
+        return results
