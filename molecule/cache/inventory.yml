@@ -32,7 +32,7 @@ all:
             redis_log_file: /srv/log/redis/sessions.log
           hosts:
             sessions1: {ansible_host: 10.213.10.11}
-    # no node of Citus, a server as anyone has it
+    # A plain PostgreSQL server on the machine of cache2.
     database:
       hosts:
-        db1: {ansible_host: 10.213.10.14}
+        db1: {ansible_host: 10.213.10.12}

@@ -9,7 +9,7 @@
   tasks:
     - name: Install PostgreSQL as the distribution has it
       ansible.builtin.apt:
-        name: [postgresql, python3-psycopg2]
+        name: postgresql
         install_recommends: false
         update_cache: true
         cache_valid_time: 3600

@@ -1,12 +1,21 @@
-"""What the tests of a cache have in common."""
+"""Fixtures of the cache scenario. Behaviour that needs no host is tested in tests/integration/cache."""
 
 import pytest
+from waiting import wait_for
 
 
 @pytest.fixture(autouse=True)
 def as_the_inventory_says(everyone):
-    """A test that changes a setting sets it back; here the keys alone are taken away."""
+    """Override the shared teardown run: these tests restore their own settings, so only keys need removing."""
     yield
     for instance in everyone.values():
-        if instance.redis().execute_command("ROLE")[0] == "master":
+        if wait_for(instance.role, 120) == "master":
             instance.redis().flushall()
+
+
+@pytest.fixture
+def cache(everyone):
+    """The instances of the deployment `cache` as (primary, replica), once replication is established."""
+    primary, replica = sorted((everyone["cache1"], everyone["cache2"]), key=lambda each: each.role() != "master")
+    wait_for(lambda: replica.redis().info("replication")["master_link_status"] == "up", 120)
+    return primary, replica

@@ -1,0 +1,183 @@
+"""Cache warming and metrics on hosts: systemd units, credentials, the warming playbook and removal."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+import instances
+import pytest
+import redis
+from messages import Message, messages_in
+from waiting import wait_for
+
+READER_PASSWORD = "read-only test password"
+USERS, ROWS, TIMEOUT_SECONDS = 100, 5000, 120
+LIMIT = ["--limit", "cache:sessions"]
+WITH_MONITORING = ["--inventory", str(instances.ROOT / "molecule/cache/joined.yml"), *LIMIT]
+STATE_DIRECTORY = "/var/lib/cistern/cache-warm/redis"
+METRICS_FILE = "/var/lib/prometheus/node-exporter/cistern-cache-redis.prom"
+COLLECT_METRICS = "systemctl start cistern-cache-metrics-redis.service"
+LIST_INSTALLED = (
+    "systemctl list-units --all --no-legend --plain 'cistern-cache-*'; ls /etc/systemd/system /etc/cistern"
+    " | grep -E 'cache-(wa|metrics)'; find /var/lib/cistern/cache-warm-data -type f"
+)
+SET_UP_DATABASE = f"""
+set -e
+cd /etc/postgresql/*/main
+echo 'host postgres cache_reader samenet scram-sha-256' >> pg_hba.conf
+echo "listen_addresses = '*'" > conf.d/lab.conf
+pg_ctlcluster $(basename $(dirname $PWD)) main restart
+runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'
+CREATE TABLE IF NOT EXISTS users AS SELECT n AS user_id, 'user' || n AS username FROM generate_series(1, {USERS}) n;
+DROP ROLE IF EXISTS cache_reader;
+CREATE ROLE cache_reader LOGIN PASSWORD '{READER_PASSWORD}' IN ROLE pg_read_all_data;
+END
+"""
+
+
+@pytest.fixture(scope="module")
+def variables(everyone, tmp_path_factory):
+    """Extra variables that warm key families from PostgreSQL and from a file."""
+    database = everyone["cache2"]
+    database.run(SET_UP_DATABASE)
+    path = tmp_path_factory.mktemp("warm") / "messages.jsonl"
+    path.write_text("".join(json.dumps({"message_id": number, "value": "x"}) + "\n" for number in range(ROWS)))
+    usernames = "SELECT username, user_id AS value FROM users"
+    return {
+        "cache_warm_database": {"host": database.address, "name": "postgres", "user": "cache_reader"},
+        "cache_warm_password": READER_PASSWORD,
+        "cache_families": {
+            "user_profile": {"warm": {"sql": "SELECT user_id, username AS value FROM users"}},
+            "user_username": {"warm": {"sql": usernames, "after": ["restart", "failover"]}},
+            "unread_count": {"warm": {"sql": "SELECT user_id, 0 AS value FROM users LIMIT 10", "every": "5s"}},
+            "message": {"ttl": 3600, "warm": {"file": str(path), "after": ["failover"]}},
+        },
+    }
+
+
+@pytest.fixture(scope="module", autouse=True)
+def installed_services(playbook, everyone, variables, tmp_path_factory):
+    """Install the services and verify idempotence. After the tests, verify their removal."""
+
+    def as_group_variables(values):
+        # Extra variables would also turn `sessions` into a cache.
+        path = tmp_path_factory.mktemp("inventory") / "cache.json"
+        path.write_text(json.dumps({"cache": {"vars": values}}))
+        return ["--inventory", str(path)]
+
+    options = [*WITH_MONITORING, *as_group_variables(variables)]
+    playbook.run(options=options, name="redis")
+    playbook.run(options=options, name="cache")
+    assert playbook.run(options=options, name="cache").changed == 0
+    yield
+    hosts = everyone["cache1"], everyone["cache2"]
+    manual_only = {"message": {"warm": {"file": variables["cache_families"]["message"]["warm"]["file"]}}}
+    playbook.run(options=[*LIMIT, *as_group_variables({"cache_families": manual_only})], name="cache")
+    for host in hosts:
+        assert host.run(LIST_INSTALLED) == "/var/lib/cistern/cache-warm-data/redis/message.jsonl"
+        assert not host.host.file(METRICS_FILE).exists
+    playbook.run(options=LIMIT, name="site")
+    for host in hosts:
+        assert host.run(LIST_INSTALLED) == ""
+        assert not {"cistern-warm", "cistern-report"} & set(host.redis().acl_users())
+
+
+def count_keys(instance, family):
+    return len(instance.redis().keys(f"{family}:*"))
+
+
+def wait_for_keys(instance, family, count):
+    wait_for(lambda: count_keys(instance, family) == count, TIMEOUT_SECONDS)
+
+
+def test_timer_warms_the_primary_only(cache):
+    primary, replica = cache
+    primary.redis().flushall()
+    wait_for_keys(primary, "unread_count", 10)
+    journal = "journalctl -u 'cistern-cache-warm-redis@unread_count' -o cat"
+    wait_for(lambda: Message("CACHE_WARM_REPLICA_SKIPPED") in messages_in(replica.run(journal)), TIMEOUT_SECONDS)
+
+
+def test_killed_warming_resumes_and_leaks_no_password(cache, playbook, variables):
+    primary, replica = cache
+    request = {**variables, "cache_warm": "cache", "cache_warm_families": "message,user_profile"}
+    check = playbook.check(request, LIMIT, name="cache_warm")
+    assert Message("CACHE_WARM_FAMILY", ["message", ROWS, 200, 200]) in check.steps(primary.name)
+    assert count_keys(primary, "message") == count_keys(primary, "user_profile") == 0
+
+    def read_checkpoint():
+        state = json.loads(primary.host.run(f"cat {STATE_DIRECTORY}/checkpoint.json").stdout or "{}")
+        return state["message"]["position"][0] if "message" in state else 0
+
+    process = playbook.start({**request, "cache_warm_rate": 20}, ["-vvv", *LIMIT], "cache_warm")
+    with ThreadPoolExecutor() as pool:
+        finished = pool.submit(process.communicate, timeout=300)
+        wait_for(lambda: finished.done() or count_keys(primary, "message") > 20 and read_checkpoint(), TIMEOUT_SECONDS)
+        assert not finished.done(), finished.result()[0]
+        processes = primary.run(f"ps axww -o args; cat /proc/[0-9]*/environ | tr '\\0' '\\n'; ls -la {STATE_DIRECTORY}")
+        job = primary.run(f"cat {STATE_DIRECTORY}/job-*.json")
+        primary.run(f"kill -9 {json.loads(job)['pid']}")
+        output = finished.result()[0]
+    assert process.returncode and Message("CACHE_WARM_KILLED") in messages_in(output)
+
+    position, written = read_checkpoint(), count_keys(primary, "message")
+    assert 0 < position <= written < ROWS
+    run = playbook.run(request, LIMIT, name="cache_warm")
+    resumed = Message("CACHE_WARM_FAMILY", ["message", ROWS - position, ROWS - written, position + 1])
+    assert resumed in run.steps(primary.name)
+    assert run.changed == 1 and run.steps(replica.name) == []
+    assert (count_keys(primary, "message"), count_keys(primary, "user_profile")) == (ROWS, USERS)
+
+    journal = primary.run(f"journalctl --no-pager; cat {STATE_DIRECTORY}/*.json")
+    for text in (processes, job, check.output, output, run.output, journal):
+        assert READER_PASSWORD not in text and primary.vars["redis_password"] not in text
+
+
+def test_metrics_come_from_one_instance_with_a_restricted_user(cache):
+    primary, replica = cache
+    for instance in cache:
+        instance.run("systemctl stop cistern-cache-metrics-redis.timer")
+    primary.redis().mset({f"message:{number}": "x" for number in range(40)} | {"unknown key": "x"})
+    wait_for_keys(replica, "message", 40)
+    wait_for(lambda: primary.redis().info("replication")["slave0"]["offset"], TIMEOUT_SECONDS)
+    replica.redis().acl_log_reset()
+    for instance in cache:
+        instance.run(COLLECT_METRICS)
+    assert not primary.host.file(METRICS_FILE).exists
+    metrics = replica.run(f"cat {METRICS_FILE}").splitlines()
+    assert 'cistern_cache_family_keys{deployment="cache",family="message"} 40' in metrics
+    assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="message"} 40' in metrics
+    assert 'cistern_cache_unknown_keys{deployment="cache"} 1' in metrics
+    assert replica.run(f"stat --format '%a %U' {METRICS_FILE}") == "644 cistern-report"
+
+    assert replica.redis().execute_command("ACL", "LOG") == []
+    password = replica.run("cat /etc/cistern/cistern-report.password").strip()
+    for command in (("GET", "message:1"), ("SET", "a", "b"), ("CONFIG", "GET", "*")):
+        with pytest.raises(redis.ResponseError, match="no permissions|NOPERM"):
+            replica.redis(password, username="cistern-report").execute_command(*command)
+
+    replica.run(f"systemctl stop {replica.unit}")
+    try:
+        for instance in cache:
+            instance.run(COLLECT_METRICS)
+        assert primary.host.file(METRICS_FILE).exists and not replica.host.file(METRICS_FILE).exists
+    finally:
+        replica.run(f"systemctl start {replica.unit}")
+        for instance in cache:
+            instance.run("systemctl start cistern-cache-metrics-redis.timer")
+
+
+def test_restart_warms_only_the_configured_families(cache):
+    primary, _replica = cache
+    primary.run(f"systemctl restart {primary.unit}")
+    wait_for_keys(primary, "user_username", USERS)
+    # The watcher records the new run ID when it has finished warming.
+    run_id = primary.redis().info("server")["run_id"]
+    wait_for(lambda: run_id in primary.run(f"cat {STATE_DIRECTORY}/seen.json"), TIMEOUT_SECONDS)
+    assert count_keys(primary, "message") == 0
+
+
+def test_switchover_warms_the_new_primary(cache, playbook):
+    _primary, replica = cache
+    playbook.run({"redis_failover": "cache", "redis_failover_to": replica.name}, name="redis_failover")
+    wait_for_keys(replica, "user_username", USERS)
+    wait_for_keys(replica, "message", ROWS)
