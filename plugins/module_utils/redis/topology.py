@@ -23,6 +23,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 
 # An answer takes milliseconds; a host that does not answer must not hold a run up.
 TIMEOUT = 2
+# Reasons for a settled Decision.
+NAMED_BY_SENTINELS = "the Sentinels say so"
+HAS_REPLICAS = "its replicas say so"
+PROMOTED = "it was promoted"
+AWAITED_BY_REPLICAS = "its replicas wait for it"
+ONLY_ONE_WITH_KEYS = "it alone holds keys"
 FIRST_DAY = "nobody is primary yet"
 
 
@@ -178,7 +184,7 @@ def _by_sentinels(deployment: Deployment, seen: View, knowing) -> Decision:
             f"({state['why']}), and a failover is due"
         )
         return Decision(None, False, why, primary)
-    return Decision(primary, True, "the Sentinels say so", primary)
+    return Decision(primary, True, NAMED_BY_SENTINELS, primary)
 
 
 def _by_servers(deployment: Deployment, seen: View) -> Decision:
@@ -195,18 +201,18 @@ def _by_servers(deployment: Deployment, seen: View) -> Decision:
         )
         return Decision(None, False, why)
     if followed:
-        return Decision(followed[0], True, "its replicas say so")
+        return Decision(followed[0], True, HAS_REPLICAS)
     if follows:
         # they wait for a primary that does not answer; one that has their data was promoted in its place
         waiting = {each for state in nodes.values() if state["role"] == "replica" for each in state["history"][:1]}
         promoted = [endpoint for endpoint in primaries if waiting & set(nodes[endpoint]["history"])]
         if len(promoted) == 1:
-            return Decision(promoted[0], True, "it was promoted")
+            return Decision(promoted[0], True, PROMOTED)
         known = follows & set(seen["nodes"])
-        return Decision(known.pop() if len(known) == 1 else None, True, "its replicas wait for it")
+        return Decision(known.pop() if len(known) == 1 else None, True, AWAITED_BY_REPLICAS)
     holding = [endpoint for endpoint in primaries if nodes[endpoint]["keys"]]
     if len(holding) == 1:
-        return Decision(holding[0], True, "it alone holds keys")
+        return Decision(holding[0], True, ONLY_ONE_WITH_KEYS)
     return Decision(deployment["initial"], True, FIRST_DAY)
 
 

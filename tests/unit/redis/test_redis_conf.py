@@ -5,6 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from messages import raises
 
 NASTY = [
     "plain",
@@ -58,7 +59,7 @@ def test_a_line_is_split_as_the_server_splits_it(line, words):
     ['x "open', 'x "open\\"', 'x "closed"then', 'x "closed"t', "x 'open", 'x "open\\', "x 'open\\'", "x 'closed'then"],
 )
 def test_a_line_whose_quote_is_wrong_has_no_arguments(line):
-    with pytest.raises(ValueError, match="quote"):
+    with raises(ValueError, "REDIS_TEXT_AFTER_QUOTE" if "closed" in line else "REDIS_QUOTE_UNCLOSED"):
         redis_conf.split_arguments(line)
     assert list(redis_conf.directives(f"# x\n{line}\n")) == [("x", None, line)]
 

@@ -5,6 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from messages import Message, raises
 
 
 @pytest.fixture
@@ -35,18 +36,18 @@ def test_a_pattern_stands_for_all_its_files_and_none_is_none(folder):
 
 
 @pytest.mark.parametrize(
-    ("name", "says"),
+    ("name", "error"),
     [
-        ("missing.conf", "missing.conf, which include in redis_config names, cannot be read"),
-        ("loop.conf", "includes itself"),
-        ("replica.conf", "replica.conf line 2 has replicaof: leave it out, the servers know who is primary"),
-        ("renames.conf", "renames.conf line 1 has rename-command: write it into redis_config"),
-        ("relative.conf", "relative.conf line 1 includes local.conf: where that lies depends on where the server is"),
-        ("nested.conf", "gone.conf, which .*/nested.conf includes, cannot be read"),
+        ("missing.conf", ["REDIS_INCLUDE_UNREADABLE", "missing.conf", "redis_config"]),
+        ("loop.conf", ["REDIS_INCLUDE_CYCLE", "loop.conf"]),
+        ("replica.conf", ["REDIS_INCLUDE_FORBIDDEN_DIRECTIVE", ["replica.conf", 2], "replicaof"]),
+        ("renames.conf", ["REDIS_INCLUDE_FORBIDDEN_DIRECTIVE", ["renames.conf", 1], "rename-command", "redis_config"]),
+        ("relative.conf", ["REDIS_INCLUDE_RELATIVE_PATH", ["relative.conf", 1], "local.conf"]),
+        ("nested.conf", ["REDIS_INCLUDE_UNREADABLE", "gone.conf", "nested.conf"]),
     ],
 )
-def test_what_cannot_be_included(folder, name, says):
-    with pytest.raises(redis_include.Unreadable, match=says):
+def test_what_cannot_be_included(folder, name, error):
+    with raises(redis_include.Unreadable, *error):
         redis_include.expanded(f"include {folder}/{name}\n")
 
 
@@ -55,7 +56,7 @@ def test_a_file_that_the_server_may_not_read_is_told(folder):
         if str(above) not in ("/", "/tmp"):
             above.chmod(0o755)
     (folder / "local.conf").chmod(0o600)
-    with pytest.raises(redis_include.Unreadable, match="cannot be read by the server: it is 0600 of root; let nobody"):
+    with raises(redis_include.Unreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", folder.owner(), "nobody"):
         redis_include.expanded(f"include {folder}/local.conf\n", user="nobody")
     (folder / "local.conf").chmod(0o644)
     assert "500" in redis_include.expanded(f"include {folder}/local.conf\n", user="nobody")
@@ -65,28 +66,28 @@ SHA = redis_acl_file.digest("secret")
 
 
 @pytest.mark.parametrize(
-    ("line", "says"),
+    ("line", "error"),
     [
-        ("", "lets everybody in"),
-        ("user other on >x ~* +@all", "lets everybody in"),
-        ("user default on nopass ~* +@all", "lets everybody in"),
-        ("user default off #aa ~* +@all", "lets nobody in"),
-        ("user default off nopass", "lets nobody in"),
-        ("user default on ~* +@all", "lets nobody in"),
-        (f"user default on #{SHA} ~* +@read", r"denies the user default .* \(the command ACL\)"),
-        (f"user default on #{SHA} nopass +@all", "lets everybody in"),
-        (f"user default on #{SHA} ~* &* +@all !{SHA}", "lets nobody in"),
-        (f"user default on #{SHA} ~* &* +@all reset", "lets nobody in"),
-        (f"user default on #{SHA} ~* &* +@all -config|set", "the command CONFIG"),
-        (f"user default on #{SHA} ~* &* +@all -@dangerous", "the command ACL"),
-        (f"user default on #{SHA} ~* &* +@all -psync", "the command PSYNC"),
-        (f"user default on #{SHA} ~* &* +@all +acl -@admin", "the command ACL"),
-        (f"user default on #{SHA} ~* +@all", "the channel __sentinel__:hello"),
-        (f"user default on #{SHA} ~* &* -@all (+@all ~*)", "the command ACL"),
+        ("", ["ACL_FILE_DEFAULT_NOPASS"]),
+        ("user other on >x ~* +@all", ["ACL_FILE_DEFAULT_NOPASS"]),
+        ("user default on nopass ~* +@all", ["ACL_FILE_DEFAULT_NOPASS"]),
+        ("user default off #aa ~* +@all", ["ACL_FILE_DEFAULT_DISABLED"]),
+        ("user default off nopass", ["ACL_FILE_DEFAULT_DISABLED"]),
+        ("user default on ~* +@all", ["ACL_FILE_DEFAULT_DISABLED"]),
+        (f"user default on #{SHA} ~* +@read", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
+        (f"user default on #{SHA} nopass +@all", ["ACL_FILE_DEFAULT_NOPASS"]),
+        (f"user default on #{SHA} ~* &* +@all !{SHA}", ["ACL_FILE_DEFAULT_DISABLED"]),
+        (f"user default on #{SHA} ~* &* +@all reset", ["ACL_FILE_DEFAULT_DISABLED"]),
+        (f"user default on #{SHA} ~* &* +@all -config|set", ["ACL_FILE_DEFAULT_RESTRICTED", "CONFIG"]),
+        (f"user default on #{SHA} ~* &* +@all -@dangerous", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
+        (f"user default on #{SHA} ~* &* +@all -psync", ["ACL_FILE_DEFAULT_RESTRICTED", "PSYNC"]),
+        (f"user default on #{SHA} ~* &* +@all +acl -@admin", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
+        (f"user default on #{SHA} ~* +@all", ["ACL_FILE_DEFAULT_RESTRICTED", "__sentinel__:hello"]),
+        (f"user default on #{SHA} ~* &* -@all (+@all ~*)", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
     ],
 )
-def test_a_default_that_is_no_use(line, says):
-    with pytest.raises(redis_acl_file.Unusable, match=says):
+def test_a_default_that_is_no_use(line, error):
+    with raises(redis_acl_file.Unusable, *error):
         redis_acl_file.judge("/etc/redis/users.acl", redis_acl_file.of_default(line, channels=False), "sentinel")
 
 
@@ -121,7 +122,7 @@ def test_what_the_server_says_of_a_file_is_told_of_that_file():
         "7:M 27 Nov 2026 22:08:13.343 # Aborting Redis startup because of ACL errors: /proc/self/fd/5:1: Error in "
         "applying operation '+@foo': Unknown command or category name in ACL. WARNING: ACL errors detected, no change\n"
     )
-    with pytest.raises(redis_acl_file.Unusable, match=r"would not start: users.acl:1: Error in applying .*'\+@foo'"):
+    with raises(redis_acl_file.Unusable, "ACL_FILE_REJECTED", ["users.acl:1: Error in applying", "+@foo"]):
         redis_acl_file.refuse_complaint(says, "/proc/self/fd/5", "users.acl")
     assert redis_acl_file.refuse_complaint("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
 
@@ -146,7 +147,7 @@ def test_users_move_with_their_server(tmp_path):
     path.write_text(f"user default on #{SHA} +@all\nuser app on #aa +@read\n", encoding="utf-8")
     conf = "port 6379\nuser app on #aa +@read\n"
     redis_acl_file.refuse_lost_users("redis.conf", ["app", "default"], str(path))
-    with pytest.raises(redis_acl_file.Unusable, match="lacks the users b, c of redis.conf"):
+    with raises(redis_acl_file.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
         redis_acl_file.refuse_lost_users("redis.conf", ["b", "app", "c"], str(path))
     assert redis_acl_file.with_users(conf, "", str(path)) == "port 6379\n"
     # and back: what the file had is in redis.conf then
@@ -158,6 +159,6 @@ def test_a_file_that_everybody_reads_is_told(tmp_path):
     path = tmp_path / "users.acl"
     path.touch()
     path.chmod(0o644)
-    assert "everybody can read it" in redis_acl_file.risks(str(path))[0]
+    assert redis_acl_file.risks(str(path)) == [Message("ACL_FILE_WORLD_READABLE", f"chmod o= {path}")]
     path.chmod(0o640)
     assert redis_acl_file.risks(str(path)) == []

@@ -5,6 +5,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.acl_file import digest
 from ansible_collections.cistern.core.plugins.modules import redis_password
+from messages import Message
 
 OLD, NEW, OTHER = map(digest, ("the old one", "the new one", "another one"))
 CHAT = {"name": "chat", "rules": "+get", "path": "", "digests": [NEW]}
@@ -38,15 +39,12 @@ def params(**more):
 def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
     steps = redis_password.plan(server, params())
-    assert list(steps) == [
-        "accept the new password of default beside the old one",
-        "accept the new password of chat beside the old one",
-    ]
+    assert list(steps) == [Message("ACL_ADD_PASSWORD", "default"), Message("ACL_ADD_PASSWORD", "chat")]
     redis_password.take(server, steps)
     # a primary that has failed to accept it would refuse its replicas
     assert server.settings["masterauth"] == "the old one"
     steps = redis_password.plan(server, params(phase="use"))
-    assert list(steps) == ["use the new password towards the primary"]
+    assert list(steps) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
     redis_password.take(server, steps)
     assert redis_password.plan(server, params(phase="use")) == {}
     assert server.users == {"default": [OLD, NEW], "chat": [OTHER, NEW], "theirs": [OTHER], "cistern-exporter": [OTHER]}
@@ -60,9 +58,9 @@ def test_a_user_that_is_missing_is_made_and_one_without_a_password_keeps_its_own
     server.settings["masterauth"] = "of the links"
     asked = params(users=[CHAT, by_certificate], link_password="of the links")
     assert redis_password.plan(server, {**asked, "phase": "use"}) == {}
-    assert redis_password.plan(server, asked) == {
-        "make the user chat": ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"]
-    }
+    assert list(redis_password.plan(server, asked).items()) == [
+        (Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])
+    ]
     assert redis_password.former(server, asked) == ["feed"]
 
 

@@ -1,8 +1,8 @@
-"""What a run decides to do: each file of cases/redis/instance is one case.
+"""The instance planner. Each file in cases/redis/instance is one case.
 
-A case changes `usual`, an instance that is as the inventory wants it: `want` and `have` are laid over it, `steps` are
-the sentences that an operator would read, `refused` is a part of the refusal. `deployment` makes it a replica of three
-instances; it may change what the deployment `is` and what is `seen` of it.
+`want` and `have` override `usual`, an instance without drift. `steps` and `refused` are the expected messages, as
+[CODE, value, ...]; `snapshot` expects a restart that saves the keys first. `deployment` makes the instance one of two
+replicas, and can override the declared deployment (`is`) and its observed state (`seen`).
 """
 
 import copy
@@ -16,8 +16,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.topology import
 from case_files import Cases
 from deep_merge import deep_merge
 from instance_usual import usual
+from messages import Message, expected, raises
 
-CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "refused")
+CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "refused")
 
 
 def in_a_deployment(case, want, have):
@@ -57,13 +58,24 @@ def test_what_is_not_ours_is_noted():
     assert notes(want, have) == ["a risk"]
     assert notes(want, {**have, "container": True}) == [
         "a risk",
-        "vm.overcommit_memory is not readable and should be 1: set it on the machine that runs this container",
+        Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 1]),
     ]
     assert notes(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
 
 
 def test_there_are_cases():
     assert len(CASES) >= 20
+
+
+def assert_lists_every_detail(values, step, want):
+    """A Message ignores additional values, so check that the step does no more than the case lists."""
+    if step["do"] == "set":
+        assert list(step["want"]) == [directive for directive, _old, _new in values]
+    elif step["do"] == "write":
+        assert [step[key] for key in ("path", "replicaof", "appendonly") if step.get(key)] == values
+    elif step["do"] in ("restart", "report"):
+        _unit, *reasons = values
+        assert len(step["why"]) == len(reasons) + want["force_restart"]
 
 
 @CASES.each
@@ -73,23 +85,27 @@ def test_plan(path):
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises((Refused, redis_acl_file.Unusable), match=case["refused"]):
+        with raises((Refused, redis_acl_file.Unusable), *case["refused"]):
             plan(want, have)
     else:
-        assert [describe(step) for step in plan(want, have)] == case["steps"]
+        steps = plan(want, have)
+        assert [describe(step) for step in steps] == expected(case["steps"])
+        assert any(step.get("carry") for step in steps) == case.get("snapshot", False)
+        for step, (_code, *values) in zip(steps, case["steps"]):
+            assert_lists_every_detail(values, step, want)
     assert (want, have) == untouched
 
 
 @pytest.mark.parametrize(
-    ("force_restart", "with_file", "expected"),
+    ("force_restart", "with_file", "operations"),
     [(False, True, ["write", "restart"]), (False, False, ["restart"]), (True, True, ["restart"])],
 )
-def test_steps_of_a_restart(force_restart, with_file, expected):
+def test_steps_of_a_restart(force_restart, with_file, operations):
     """What else is due is not among them: the phase before has done it, or told it in check mode."""
     want = {**usual()[0], "force_restart": force_restart}
     steps = [{"do": "set", "want": {}}, {"do": "write", "path": want["conf"]["path"]}, {"do": "restart"}]
     steps += [{"do": "write", "path": "/etc/other"}]
-    assert [step["do"] for step in restarts(steps, want, with_file)] == expected
+    assert [step["do"] for step in restarts(steps, want, with_file)] == operations
     assert restarts(steps[:2], want, with_file) == []
 
 
@@ -123,5 +139,5 @@ def test_a_kernel_that_is_not_as_it_should_be_is_noted_in_a_container_alone():
     have = {**have, "risks": [], "kernel": {"vm.overcommit_memory": "0"}}
     assert notes(want, have) == []
     assert notes(want, {**have, "container": True}) == [
-        "vm.overcommit_memory is 0 and should be 1: set it on the machine that runs this container"
+        Message("HOST_KERNEL_PARAMETER_UNMANAGED", ["vm.overcommit_memory", 0, 1])
     ]

@@ -1,10 +1,12 @@
 """What is asked of the others of a deployment, and what is made of their answers."""
 
 import types
+from unittest.mock import ANY
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from messages import Message, raises
 
 NODE = {"address": "10.0.0.1", "port": 26379}
 
@@ -59,7 +61,7 @@ def test_the_others_are_asked_over_the_net_and_the_own_instance_is_not(monkeypat
     nodes = [{"host": address, "address": address, "port": 6379} for address in addresses]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     monkeypatch.setattr(topology, "observe_node", lambda node, _passwords: {"answers": True, "why": node["address"]})
-    silent = {"answers": False, "why": "it does not run"}
+    silent = {"answers": False, "why": ANY}
     others = {
         "10.0.0.2 6379": {"answers": True, "why": "10.0.0.2"},
         "10.0.0.3 6379": {"answers": True, "why": "10.0.0.3"},
@@ -193,27 +195,23 @@ def decided(nodes, *says, flags=()):
 @pytest.mark.parametrize(
     ("nodes", "says", "decision"),
     [
-        ({A: replica(B), B: primary()}, [B, B], (B, True, "the Sentinels say so", B)),
-        ({A: replica(B), B: primary()}, [None, B, None], (B, True, "the Sentinels say so", B)),
+        ({A: replica(B), B: primary()}, [B, B], (B, True, topology.NAMED_BY_SENTINELS, B)),
+        ({A: replica(B), B: primary()}, [None, B, None], (B, True, topology.NAMED_BY_SENTINELS, B)),
         (
             {A: primary(), B: primary()},
             [B, A, B],
-            (None, False, "the Sentinels of cache do not agree on the primary: a, b", None),
+            (None, False, Message("SENTINEL_PRIMARY_DISAGREEMENT", "cache", "a, b"), None),
         ),
         (
             {A: primary()},
             ["10.0.0.9 6379"],
-            (None, True, "the Sentinels of cache name 10.0.0.9 6379, which the inventory lacks", None),
+            (None, True, Message("SENTINEL_PRIMARY_NOT_IN_INVENTORY", "cache", "10.0.0.9 6379"), None),
         ),
-        (
-            {A: primary(), B: replica(A)},
-            [B],
-            (None, False, "the Sentinels of cache name b, which is not primary yet", None),
-        ),
+        ({A: primary(), B: replica(A)}, [B], (None, False, Message("SENTINEL_PROMOTION_PENDING", "cache", "b"), None)),
         (
             {A: SILENT, B: replica(A)},
             [A],
-            (None, False, "the primary a of cache does not answer (no route), and a failover is due", A),
+            (None, False, Message("SENTINEL_FAILOVER_PENDING", "a", "cache", "no route"), A),
         ),
     ],
 )
@@ -223,39 +221,39 @@ def test_the_sentinels_say_who_is_primary(nodes, says, decision):
 
 def test_during_a_failover_nobody_is():
     found = decided({A: primary()}, A, flags=["failover_in_progress"])
-    assert found == (None, False, "a failover of cache is in progress", None)
+    assert found == (None, False, Message("SENTINEL_FAILOVER_IN_PROGRESS", "cache"), None)
 
 
 @pytest.mark.parametrize(
     ("nodes", "endpoint", "settled", "why"),
     [
-        ({A: primary(), B: primary(replicas=[C])}, B, True, "its replicas say so"),
-        ({A: primary(keys=9), B: primary(), C: replica(B)}, B, True, "its replicas say so"),
+        ({A: primary(), B: primary(replicas=[C])}, B, True, topology.HAS_REPLICAS),
+        ({A: primary(keys=9), B: primary(), C: replica(B)}, B, True, topology.HAS_REPLICAS),
         (
             {A: primary(replicas=["10.0.0.9 6379"]), B: primary(), C: replica(B)},
             None,
             False,
-            "cache has more than one primary with replicas, a and b: make one a replica of the other",
+            Message("REDIS_MULTIPLE_PRIMARIES", "cache", ["a", "b"]),
         ),
         # the primary is gone
-        ({A: SILENT, B: replica(A), C: replica(A)}, A, True, "its replicas wait for it"),
-        ({A: replica("10.0.0.8 6379"), B: replica("10.0.0.9 6379")}, None, True, "its replicas wait for it"),
-        ({A: SILENT, B: SILENT, C: replica(B)}, B, True, "its replicas wait for it"),
+        ({A: SILENT, B: replica(A), C: replica(A)}, A, True, topology.AWAITED_BY_REPLICAS),
+        ({A: replica("10.0.0.8 6379"), B: replica("10.0.0.9 6379")}, None, True, topology.AWAITED_BY_REPLICAS),
+        ({A: SILENT, B: SILENT, C: replica(B)}, B, True, topology.AWAITED_BY_REPLICAS),
         # some wait for one and some for another
-        ({A: replica(B), B: replica(A)}, None, True, "its replicas wait for it"),
+        ({A: replica(B), B: replica(A)}, None, True, topology.AWAITED_BY_REPLICAS),
         # one that has their data was promoted in its place
-        ({A: SILENT, B: replica(A), C: primary(history=["two", "one"])}, C, True, "it was promoted"),
-        ({A: SILENT, B: replica(A), C: primary(history=["zero", "-"])}, A, True, "its replicas wait for it"),
+        ({A: SILENT, B: replica(A), C: primary(history=["two", "one"])}, C, True, topology.PROMOTED),
+        ({A: SILENT, B: replica(A), C: primary(history=["zero", "-"])}, A, True, topology.AWAITED_BY_REPLICAS),
         (
             {A: primary(history=["two", "one"]), B: replica("10.0.0.9 6379"), C: primary(history=["three", "one"])},
             None,
             True,
-            "its replicas wait for it",
+            topology.AWAITED_BY_REPLICAS,
         ),
         # each for itself
-        ({A: primary(), B: primary(keys=1), C: primary()}, B, True, "it alone holds keys"),
-        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, "nobody is primary yet"),
-        ({A: SILENT, B: primary(), C: primary()}, A, True, "nobody is primary yet"),
+        ({A: primary(), B: primary(keys=1), C: primary()}, B, True, topology.ONLY_ONE_WITH_KEYS),
+        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, topology.FIRST_DAY),
+        ({A: SILENT, B: primary(), C: primary()}, A, True, topology.FIRST_DAY),
     ],
 )
 def test_without_sentinels_the_servers_do(nodes, endpoint, settled, why):
@@ -272,13 +270,13 @@ WELL = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
     [
         ({}, []),
         ({"offset": 5000000 - 1048576}, []),
-        ({"offset": 5000000 - 1048577}, ["b is 1048577 bytes behind a"]),
-        (SILENT, ["b does not answer (no route)"]),
-        ({"loading": True}, ["b still loads its data"]),
-        ({"syncs": True, "link": False}, ["b still loads its data"]),
-        ({"role": "primary", "of": None}, ["b is not a replica of a"]),
-        ({"of": C}, ["b is not a replica of a"]),
-        ({"link": False}, ["b has no link to its primary a"]),
+        ({"offset": 5000000 - 1048577}, [Message("REDIS_REPLICA_LAGGING", ["b", "a"], 1048577)]),
+        (SILENT, [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
+        ({"loading": True}, [Message("REDIS_REPLICA_LOADING", "b")]),
+        ({"syncs": True, "link": False}, [Message("REDIS_REPLICA_LOADING", "b")]),
+        ({"role": "primary", "of": None}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
+        ({"of": C}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
+        ({"link": False}, [Message("REDIS_REPLICA_LINK_DOWN", ["b", "a"])]),
     ],
 )
 def test_what_keeps_a_replica_from_being_in_line(of_b, says):
@@ -292,7 +290,7 @@ def test_what_keeps_a_replica_from_being_in_line(of_b, says):
 )
 def test_nobody_is_in_line_behind_a_primary_that_does_not_answer(nodes, who, host):
     found = topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, who)
-    assert found == [f"the primary {host} does not answer as such"]
+    assert found == [Message("REDIS_PRIMARY_UNAVAILABLE", host)]
 
 
 # -- looking until it is so
@@ -330,6 +328,8 @@ def test_all_are_waited_for_until_they_are_in_line(clock):
 
 def test_who_is_not_in_line_in_time_is_told(clock):
     late = {"nodes": {A: primary(**WELL), B: replica(A, **WELL) | {"link": False}, C: SILENT}}
-    with pytest.raises(TimeoutError, match="after 5 s: b has no link to its primary a; c does not answer .no route.$"):
+    with raises(
+        TimeoutError, "REDIS_SYNC_TIMEOUT", 5, ["REDIS_REPLICA_LINK_DOWN", "b", "REDIS_REPLICA_UNREACHABLE", "c"]
+    ):
         topology.wait_in_sync(lambda: late, DEPLOYMENT, A, 5)
     assert 5 <= clock[0] < 6

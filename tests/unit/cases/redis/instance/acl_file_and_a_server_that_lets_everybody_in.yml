@@ -6,4 +6,6 @@ have:
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: /etc/redis/users.acl}
   open: [127.0.0.1]
-steps: [set the password of the user default while running, make the server write /etc/redis/users.acl]
+steps:
+  - [ACL_SET_DEFAULT_PASSWORD]
+  - [ACL_SAVE_FILE, /etc/redis/users.acl]

@@ -6,5 +6,5 @@ have:
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: ''}
 steps:
-  - write /etc/redis/redis.conf
-  - 'restart redis-server.service: aclfile: "" -> /etc/redis/users.acl'
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_RESTART, redis-server.service, [aclfile, '""', /etc/redis/users.acl]]

@@ -8,7 +8,7 @@ have:
   wanted: {aclfile: /etc/redis/users.acl, user cart: '#1 +get +ping on'}
   on_disk: {aclfile: '', user cart: '#1 +ping on'}
 steps:
-  - set the user cart while running
-  - write the users of the inventory into /etc/redis/users.acl
-  - write /etc/redis/redis.conf
-  - 'restart redis-server.service: aclfile: "" -> /etc/redis/users.acl'
+  - [ACL_SET_USER, cart]
+  - [ACL_WRITE_FILE, /etc/redis/users.acl]
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_RESTART, redis-server.service, [aclfile, '""', /etc/redis/users.acl]]

@@ -5,4 +5,4 @@ have:
   running: {aclfile: ''}
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: ''}
-refused: has another password for the user default than redis_password
+refused: [ACL_FILE_PASSWORD_MISMATCH, /etc/redis/users.acl, redis_password]

@@ -8,5 +8,5 @@ have:
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: /etc/redis/users.acl}
 steps:
-  - set the password of the user default while running
-  - make the server write /etc/redis/users.acl
+  - [ACL_SET_DEFAULT_PASSWORD]
+  - [ACL_SAVE_FILE, /etc/redis/users.acl]

@@ -8,4 +8,4 @@ have:
   running_version: null
   stored: true
 steps:
-  - start redis-server.service
+  - [UNIT_START, redis-server.service]

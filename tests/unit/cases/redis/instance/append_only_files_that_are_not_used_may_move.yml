@@ -1,4 +1,4 @@
 have: {wanted: {appenddirname: other}, keys: 5, databases: [0]}
 steps:
-  - write /etc/redis/redis.conf
-  - 'restart redis-server.service: appenddirname: appendonlydir -> other'
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_RESTART, redis-server.service, [appenddirname, appendonlydir, other]]

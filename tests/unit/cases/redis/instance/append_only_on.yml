@@ -1,4 +1,4 @@
 have: {wanted: {appendonly: 'yes'}, keys: 5}
 steps:
-  - switch appendonly to yes while running, keeping every key
-  - write /etc/redis/redis.conf
+  - [REDIS_SWITCH_AOF, 'yes']
+  - [FILE_WRITE, /etc/redis/redis.conf]

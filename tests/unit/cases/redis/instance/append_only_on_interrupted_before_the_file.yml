@@ -1,2 +1,3 @@
 have: {wanted: {appendonly: 'yes'}, running: {appendonly: 'yes'}}
-steps: [write /etc/redis/redis.conf]
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,4 +1,4 @@
 have: {wanted: {appendonly: 'yes'}, running: null, running_version: null}
 steps:
-  - write /etc/redis/redis.conf
-  - start redis-server.service
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]

@@ -4,4 +4,5 @@ have:
   on_disk: {save: '', appendonly: 'yes'}
   running: {save: '', appendonly: 'yes'}
   keys: 5
-steps: ['restart redis-server.service: asked for']
+steps:
+  - [UNIT_RESTART, redis-server.service]

@@ -5,4 +5,5 @@ have:
   running: {tls-port: '7379'}
   wanted: {tls-port: '7379'}
   on_disk: {tls-port: '7379'}
-steps: [make the server read its certificates again]
+steps:
+  - [TLS_RELOAD_CERTIFICATES]

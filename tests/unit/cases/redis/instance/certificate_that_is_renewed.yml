@@ -6,5 +6,5 @@ have:
   wanted: {tls-port: '7379'}
   on_disk: {tls-port: '7379'}
 steps:
-  - 'install a new certificate: its certificate ends within 30 days'
-  - make the server read its certificates again
+  - [TLS_INSTALL_CERTIFICATE, 30]
+  - [TLS_RELOAD_CERTIFICATES]

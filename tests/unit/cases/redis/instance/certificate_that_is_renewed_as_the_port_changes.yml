@@ -6,6 +6,6 @@ have:
   wanted: {tls-port: '7380'}
   on_disk: {tls-port: '7380'}
 steps:
-  - 'install a new certificate: its certificate ends within 30 days'
-  - make the server read its certificates again
-  - 'set while running: tls-port 7379 -> 7380'
+  - [TLS_INSTALL_CERTIFICATE, 30]
+  - [TLS_RELOAD_CERTIFICATES]
+  - [REDIS_SET_CONFIG, [tls-port, 7379, 7380]]

@@ -1,2 +1,3 @@
 have: {on_disk: {maxmemory: '1'}}
-steps: [write /etc/redis/redis.conf]
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,3 +1,4 @@
 # the file is right, so only the server is set back
 have: {running: {maxmemory: '1'}}
-steps: ['set while running: maxmemory 1 -> 268435456']
+steps:
+  - [REDIS_SET_CONFIG, [maxmemory, 1, 268435456]]

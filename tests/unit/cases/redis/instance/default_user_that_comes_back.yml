@@ -6,6 +6,6 @@ have:
   running: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on', user cistern-warm: '#3 on'}
   on_disk: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on', user cistern-warm: '#3 on'}
 steps:
-  - remove the user cistern-warm
-  - let the user default log in
-  - write /etc/redis/redis.conf
+  - [ACL_REMOVE_USER, cistern-warm]
+  - [ACL_ENABLE_DEFAULT_USER]
+  - [FILE_WRITE, /etc/redis/redis.conf]

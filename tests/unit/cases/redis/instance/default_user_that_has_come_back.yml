@@ -3,5 +3,5 @@ have:
   running: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on'}
   on_disk: {user cistern-admin: '', user cistern-sentinel: ''}
 steps:
-  - remove the user cistern-admin
-  - remove the user cistern-sentinel
+  - [ACL_REMOVE_USER, cistern-admin]
+  - [ACL_REMOVE_USER, cistern-sentinel]

@@ -6,7 +6,7 @@ have:
   on_disk: {masteruser: '', user cistern-admin: ''}
   wrong_default: true
 steps:
-  - 'set while running: masteruser "" -> cistern-replica'
-  - set the user cistern-admin while running
-  - let nobody log in as default any more
-  - write /etc/redis/redis.conf
+  - [REDIS_SET_CONFIG, [masteruser, '""', cistern-replica]]
+  - [ACL_SET_USER, cistern-admin]
+  - [ACL_DISABLE_DEFAULT_USER]
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -12,4 +12,4 @@ have:
   replicaof: null
   running: null
   running_version: null
-refused: '.c holds 9.: make c primary .REPLICAOF NO ONE. and run again'
+refused: [REDIS_PRIMARY_WOULD_START_EMPTY, [c, 9], REPLICAOF NO ONE]

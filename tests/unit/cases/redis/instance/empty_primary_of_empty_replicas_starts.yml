@@ -10,4 +10,5 @@ have:
   replicaof: ''
   running: null
   running_version: null
-steps: [start redis-server.service]
+steps:
+  - [UNIT_START, redis-server.service]

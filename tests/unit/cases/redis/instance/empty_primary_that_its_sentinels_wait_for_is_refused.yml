@@ -11,4 +11,4 @@ have:
   replicaof: null
   running: null
   running_version: null
-refused: would start empty, and its replicas would drop their keys
+refused: [REDIS_PRIMARY_WOULD_START_EMPTY, cache]

@@ -1,2 +1,3 @@
 have: {files: {/etc/redis/redis.conf: {mode: '0644'}}}
-steps: [write /etc/redis/redis.conf]
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -6,5 +6,5 @@ have:
   files:
     /etc/systemd/system/x.d/cistern-restart.conf: {kind: file, mtime: 300, text: old, owner: root, group: root, mode: '0644'}
 steps:
-  - write /etc/systemd/system/x.d/cistern-restart.conf
-  - reload units
+  - [FILE_WRITE, /etc/systemd/system/x.d/cistern-restart.conf]
+  - [UNIT_DAEMON_RELOAD]

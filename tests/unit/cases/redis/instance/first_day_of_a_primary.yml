@@ -9,6 +9,6 @@ have:
   running: null
   running_version: null
 steps:
-  - write /etc/redis/redis.conf
-  - start redis-server.service
-  - enable redis-server.service
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

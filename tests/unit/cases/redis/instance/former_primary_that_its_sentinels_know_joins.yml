@@ -7,5 +7,5 @@ deployment:
       10.0.0.1 26379: {answers: true, primary: 10.0.0.1 6379, replicas: [10.0.0.2 6379, 10.0.0.3 6379], flags: [master]}
 have: {replicaof: ''}
 steps:
-  - replicate 10.0.0.1 6379 (was primary)
-  - write /etc/redis/redis.conf, a replica of 10.0.0.1 6379
+  - [REDIS_ATTACH_REPLICA, [10.0.0.1 6379, primary]]
+  - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.1 6379]

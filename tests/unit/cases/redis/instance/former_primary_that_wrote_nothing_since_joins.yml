@@ -5,5 +5,5 @@ deployment:
       10.0.0.2 6379: {role: primary, of: null, link: false, history: [one, none], keys: 7, offset: 95}
 have: {replicaof: ''}
 steps:
-  - replicate 10.0.0.1 6379 (was primary)
-  - write /etc/redis/redis.conf, a replica of 10.0.0.1 6379
+  - [REDIS_ATTACH_REPLICA, [10.0.0.1 6379, primary]]
+  - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.1 6379]

@@ -5,4 +5,4 @@ deployment:
       10.0.0.1 6379: {history: [two, one], shared: 90}
       10.0.0.2 6379: {role: primary, of: null, link: false, history: [one, none], keys: 7, offset: 95}
 have: {replicaof: ''}
-refused: It holds 7 keys
+refused: [REDIS_REPLICA_HAS_KEYS, 7]

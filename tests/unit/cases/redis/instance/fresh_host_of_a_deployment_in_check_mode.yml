@@ -3,6 +3,6 @@ deployment: {}
 have: {version: '', running: null, running_version: null, wanted: null, on_disk: null, replicaof: null, state: null, decision: null,
        files: {/etc/redis/redis.conf: null}, unit: {load: not-found, active: inactive, enabled: ''}}
 steps:
-  - write /etc/redis/redis.conf
-  - start redis-server.service
-  - enable redis-server.service
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

@@ -5,4 +5,4 @@ deployment:
       10.0.0.1 6379: {history: [two, one], shared: 96}
       10.0.0.2 6379: {role: primary, of: null, link: false, history: [other, one], keys: 12, offset: 5}
 have: {replicaof: ''}
-refused: It holds 12 keys, which joining cache as a replica of a would replace
+refused: [REDIS_REPLICA_HAS_KEYS, 12, cache, a]

@@ -6,4 +6,4 @@ deployment:
       10.0.0.2 6379: {role: primary, of: null, link: false, history: [other, none], keys: 12}
       10.0.0.3 6379: {role: primary, of: null, link: false, history: [more, none], keys: 5, replicas: []}
 have: {replicaof: ''}
-refused: It holds 12 keys, and a, whose replica it would be, does not answer \(it does not run\)
+refused: [REDIS_REPLICA_KEYS_UNVERIFIED, 12, a]

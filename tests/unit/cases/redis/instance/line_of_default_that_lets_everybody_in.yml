@@ -1,3 +1,4 @@
 # CONFIG REWRITE has kept it; it counts for more than requirepass at the next start
 have: {wrong_default: true}
-steps: [write /etc/redis/redis.conf]
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,4 +1,4 @@
 have: {wanted: {maxmemory: '536870912'}}
 steps:
-  - 'set while running: maxmemory 268435456 -> 536870912'
-  - write /etc/redis/redis.conf
+  - [REDIS_SET_CONFIG, [maxmemory, 268435456, 536870912]]
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,4 +1,4 @@
 have: {wanted: {maxclients: '20000'}}
 steps:
-  - 'set while running: maxclients 10000 -> 20000'
-  - write /etc/redis/redis.conf
+  - [REDIS_SET_CONFIG, [maxclients, 10000, 20000]]
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -4,4 +4,4 @@ have:
   running: {appendonly: 'yes', appenddirname: appendonlydir}
   keys: 5
   databases: [0]
-refused: appenddirname in redis_config is other, and the data lies under appenddirname appendonlydir
+refused: [REDIS_DATA_PATH_CHANGED, [appenddirname, other, appendonlydir]]

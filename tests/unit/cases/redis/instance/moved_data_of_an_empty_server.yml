@@ -1,4 +1,4 @@
 have: {wanted: {dir: /srv/redis}}
 steps:
-  - write /etc/redis/redis.conf
-  - 'restart redis-server.service: dir: /var/lib/redis -> /srv/redis'
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_RESTART, redis-server.service, [dir, /var/lib/redis, /srv/redis]]

@@ -10,6 +10,6 @@ have:
   running: null
   running_version: null
 steps:
-  - write /etc/redis/redis.conf, a replica of 10.0.0.1 6379
-  - start redis-server.service
-  - enable redis-server.service
+  - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.1 6379]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

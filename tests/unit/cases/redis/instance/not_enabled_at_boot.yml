@@ -1,2 +1,3 @@
 have: {unit: {enabled: disabled}}
-steps: [enable redis-server.service]
+steps:
+  - [UNIT_ENABLE, redis-server.service]

@@ -1,4 +1,4 @@
 have: {wanted: {requirepass: new-secret}}
 steps:
-  - 'set while running: requirepass (hidden) -> (hidden)'
-  - write /etc/redis/redis.conf
+  - [REDIS_SET_CONFIG, [requirepass, (hidden), (hidden)]]
+  - [FILE_WRITE, /etc/redis/redis.conf]

@@ -5,4 +5,6 @@ have:
   running: {aclfile: /etc/redis/users.acl}
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: /etc/redis/users.acl}
-steps: [set the password of the user default while running, make the server write /etc/redis/users.acl]
+steps:
+  - [ACL_SET_DEFAULT_PASSWORD]
+  - [ACL_SAVE_FILE, /etc/redis/users.acl]

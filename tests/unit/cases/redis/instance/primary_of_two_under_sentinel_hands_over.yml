@@ -9,5 +9,5 @@ deployment:
 want: {force_restart: true}
 have: {replicaof: ''}
 steps:
-  - switch over to a replica
-  - 'restart redis-server.service: asked for'
+  - [REDIS_SWITCH_OVER]
+  - [UNIT_RESTART, redis-server.service]

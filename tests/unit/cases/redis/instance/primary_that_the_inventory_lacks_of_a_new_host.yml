@@ -10,4 +10,4 @@ have:
   replicaof: null
   running: null
   running_version: null
-refused: which the inventory lacks, so it is not known whom this instance should follow
+refused: [REDIS_PRIMARY_UNKNOWN, cache]

@@ -5,4 +5,5 @@ deployment:
     nodes: {10.0.0.2 6379: {answers: false, why: it does not run}}
     sentinels: {10.0.0.1 26379: {answers: true, primary: 10.0.0.9 6379, replicas: [], flags: [master]}}
 have: {running: null, running_version: null, unit: {active: inactive, pid: 0, started: 0}}
-steps: [start redis-server.service]
+steps:
+  - [UNIT_START, redis-server.service]

@@ -4,5 +4,5 @@ deployment:
 want: {immutable: [databases]}
 have: {replicaof: '', running: {databases: '8'}}
 steps:
-  - switch over to a replica
-  - 'restart redis-server.service: databases: 8 -> 16'
+  - [REDIS_SWITCH_OVER]
+  - [UNIT_RESTART, redis-server.service, [databases, 8, 16]]

@@ -7,4 +7,5 @@ deployment:
   seen: {sentinels: {10.0.0.1 26379: {answers: true, primary: 10.0.0.1 6379, replicas: [], flags: [master]}}}
 want: {force_restart: true}
 have: {replicaof: ''}
-steps: ['restart redis-server.service: asked for']
+steps:
+  - [UNIT_RESTART, redis-server.service]

@@ -2,4 +2,6 @@
 deployment: {is: {me: 10.0.0.1 6379}}
 want: {force_restart: true}
 have: {replicaof: '', keys: 7, running: {save: ''}, wanted: {save: ''}, on_disk: {save: ''}}
-steps: ['restart redis-server.service: asked for, its keys kept in a snapshot']
+steps:
+  - [UNIT_RESTART, redis-server.service]
+snapshot: true

@@ -6,5 +6,5 @@ deployment:
       10.0.0.2 6379: {link: false}
       10.0.0.3 6379: {role: primary, of: null, history: [two, one], replicas: []}
 steps:
-  - replicate 10.0.0.3 6379 (was 10.0.0.1 6379)
-  - write /etc/redis/redis.conf, a replica of 10.0.0.3 6379
+  - [REDIS_ATTACH_REPLICA, [10.0.0.3 6379, 10.0.0.1 6379]]
+  - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.3 6379]

@@ -1,2 +1,3 @@
 have: {wanted: {rename-command: get set}, on_disk: {rename-command: get set}}
-steps: ['restart redis-server.service: rename-command']
+steps:
+  - [UNIT_RESTART, redis-server.service, rename-command]

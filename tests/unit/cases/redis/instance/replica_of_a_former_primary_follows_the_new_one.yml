@@ -8,5 +8,5 @@ deployment:
     sentinels:
       10.0.0.1 26379: {answers: true, primary: 10.0.0.3 6379, replicas: [], flags: [master]}
 steps:
-  - replicate 10.0.0.3 6379 (was 10.0.0.1 6379)
-  - write /etc/redis/redis.conf, a replica of 10.0.0.3 6379
+  - [REDIS_ATTACH_REPLICA, [10.0.0.3 6379, 10.0.0.1 6379]]
+  - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.3 6379]

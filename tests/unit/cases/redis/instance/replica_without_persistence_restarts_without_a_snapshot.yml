@@ -3,4 +3,4 @@ deployment: {}
 want: {force_restart: true}
 have: {keys: 7, running: {save: ''}, wanted: {save: ''}, on_disk: {save: ''}}
 steps:
-  - 'restart redis-server.service: asked for'
+  - [UNIT_RESTART, redis-server.service]

@@ -1,6 +1,6 @@
 want: {restart: false}
 have: {wanted: {databases: '32', maxmemory: '1'}}
 steps:
-  - 'set while running: maxmemory 268435456 -> 1'
-  - write /etc/redis/redis.conf
-  - 'waits for a restart of redis-server.service: databases: 16 -> 32'
+  - [REDIS_SET_CONFIG, [maxmemory, 268435456, 1]]
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [REDIS_RESTART_PENDING, redis-server.service, [databases, 16, 32]]

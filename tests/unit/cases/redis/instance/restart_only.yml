@@ -1,4 +1,4 @@
 have: {wanted: {databases: '32'}}
 steps:
-  - write /etc/redis/redis.conf
-  - 'restart redis-server.service: databases: 16 -> 32'
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_RESTART, redis-server.service, [databases, 16, 32]]

@@ -1,3 +1,4 @@
 want: {force_restart: true}
 have: {keys: 5}
-steps: ['restart redis-server.service: asked for']
+steps:
+  - [UNIT_RESTART, redis-server.service]

@@ -4,4 +4,4 @@ deployment:
     sentinels:
       10.0.0.1 26379: {answers: true, primary: 10.0.0.1 6379, replicas: [], flags: [master]}
       10.0.0.2 26379: {answers: true, primary: 10.0.0.3 6379, replicas: [], flags: [master]}
-refused: 'do not agree on the primary: a, c'
+refused: [SENTINEL_PRIMARY_DISAGREEMENT, [a, c]]

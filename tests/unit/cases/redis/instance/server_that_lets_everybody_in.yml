@@ -1,2 +1,3 @@
 have: {open: [127.0.0.1]}
-steps: [set the password of the user default while running]
+steps:
+  - [ACL_SET_DEFAULT_PASSWORD]

@@ -1,3 +1,4 @@
 # a requirepass that changes closes it
 have: {open: [127.0.0.1], running: {requirepass: ''}}
-steps: ['set while running: requirepass (hidden) -> (hidden)']
+steps:
+  - [REDIS_SET_CONFIG, [requirepass, (hidden), (hidden)]]

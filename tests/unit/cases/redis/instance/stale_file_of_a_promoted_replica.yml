@@ -8,4 +8,4 @@ deployment:
       10.0.0.3 6379: {of: 10.0.0.2 6379}
     sentinels: {10.0.0.2 26379: {answers: true, primary: 10.0.0.2 6379, replicas: [], flags: [master]}}
 steps:
-  - write /etc/redis/redis.conf
+  - [FILE_WRITE, /etc/redis/redis.conf]

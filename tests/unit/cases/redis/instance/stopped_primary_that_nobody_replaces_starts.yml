@@ -11,4 +11,4 @@ have:
   replicaof: ''
   stored: true
 steps:
-  - start redis-server.service
+  - [UNIT_START, redis-server.service]

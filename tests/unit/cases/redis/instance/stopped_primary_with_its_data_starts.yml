@@ -11,4 +11,5 @@ have:
   running: null
   running_version: null
   stored: true
-steps: [start redis-server.service]
+steps:
+  - [UNIT_START, redis-server.service]

@@ -1,2 +1,3 @@
 have: {running: null, running_version: null, unit: {active: failed}}
-steps: [start redis-server.service]
+steps:
+  - [UNIT_START, redis-server.service]

@@ -6,4 +6,4 @@ have:
   running_version: null
   wanted: {aclfile: /etc/redis/users.acl}
   on_disk: {aclfile: /etc/redis/users.acl}
-refused: has another password for the user default than redis_password
+refused: [ACL_FILE_PASSWORD_MISMATCH, /etc/redis/users.acl, redis_password]

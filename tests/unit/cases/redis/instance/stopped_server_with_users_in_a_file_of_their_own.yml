@@ -9,6 +9,6 @@ have:
   wanted: {aclfile: /etc/redis/users.acl, user cistern-exporter: '#1 +ping on'}
   on_disk: {aclfile: /etc/redis/users.acl, user cistern-exporter: '#1 +ping on'}
 steps:
-  - write the users of the inventory into /etc/redis/users.acl
-  - start redis-server.service
-  - enable redis-server.service
+  - [ACL_WRITE_FILE, /etc/redis/users.acl]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

@@ -1,5 +1,5 @@
 have: {files: {/etc/systemd/system/x.d/cistern.conf: {text: other}}}
 steps:
-  - write /etc/systemd/system/x.d/cistern.conf
-  - reload units
-  - 'restart redis-server.service: /etc/systemd/system/x.d/cistern.conf'
+  - [FILE_WRITE, /etc/systemd/system/x.d/cistern.conf]
+  - [UNIT_DAEMON_RELOAD]
+  - [UNIT_RESTART, redis-server.service, /etc/systemd/system/x.d/cistern.conf]

@@ -1,2 +1,3 @@
 have: {on_disk: null}
-steps: [write /etc/redis/redis.conf]
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]

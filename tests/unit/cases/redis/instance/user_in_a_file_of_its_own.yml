@@ -4,5 +4,5 @@ have:
   on_disk: {aclfile: /etc/redis/users.acl, user cistern-exporter: '#1 +ping on'}
   running: {aclfile: /etc/redis/users.acl, user cistern-exporter: ''}
 steps:
-  - set the user cistern-exporter while running
-  - make the server write /etc/redis/users.acl
+  - [ACL_SET_USER, cistern-exporter]
+  - [ACL_SAVE_FILE, /etc/redis/users.acl]

@@ -4,6 +4,6 @@ have:
   on_disk: {user cistern-exporter: ''}
   running: {user cistern-exporter: ''}
 steps:
-  - make the password of the user cistern-exporter
-  - set the user cistern-exporter while running
-  - write /etc/redis/redis.conf
+  - [ACL_GENERATE_PASSWORD, cistern-exporter]
+  - [ACL_SET_USER, cistern-exporter]
+  - [FILE_WRITE, /etc/redis/redis.conf]
