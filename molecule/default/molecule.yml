@@ -1,11 +1,10 @@
-# One Redis on each supported system, changed live and broken. See .config/molecule/config.yml for the rest.
+# Plain `molecule test`: one Redis server with default settings. Shared settings are in .config/molecule/config.yml.
 scenario:
   test_sequence:
-    - syntax
     - destroy
     - create
     - prepare
-    - check                           # on a host that has nothing yet: shows the plan, takes no step
+    - check                           # check mode must work before Redis is installed
     - converge
     - idempotence
     - verify

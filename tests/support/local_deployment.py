@@ -12,6 +12,9 @@ Variables are not validated. System paths in them, such as /etc/redis/users.acl,
 
 from unittest import mock
 
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, inventory, module_args, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
@@ -66,6 +69,12 @@ class ManagedInstance(_Managed):
     @property
     def password(self):
         return self.hostvars["redis_password"]
+
+    def observe(self):
+        """Return the drift and health that the role's first task finds, without gathering the machine's facts."""
+        parameters = ArgumentSpecValidator(INSTANCE).validate(self.arguments()).validated_parameters
+        with self.host.activated():
+            return drift(wanted(parameters, "observe"))
 
 
 class ManagedSentinel(_Managed, Sentinel):

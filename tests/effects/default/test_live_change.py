@@ -1,0 +1,19 @@
+"""The playbook changes a setting on a running server."""
+
+import pytest
+from messages import Message
+from writer import Writer
+
+
+@pytest.mark.smoke
+def test_corrects_a_setting_without_restart_or_failed_requests(everyone, playbook):
+    [instance] = everyone.values()
+    pid = instance.pid()
+    instance.redis().config_set("maxmemory", "96mb")
+    with Writer(instance) as writer:
+        run = playbook.run()
+    assert run.steps(instance.name) == [Message("REDIS_SET_CONFIG", ["maxmemory", 96 << 20, 256 << 20])]
+    assert instance.redis().config_get("maxmemory") == {"maxmemory": str(256 << 20)}
+    assert writer.written and writer.errors == []
+    assert instance.pid() == pid
+    assert "Ready to accept connections" in instance.host.file(instance.vars["redis_log_file"]).content_string

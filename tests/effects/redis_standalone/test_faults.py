@@ -1,0 +1,102 @@
+"""Conflicts on the host, failed starts, reboots and interrupted runs."""
+
+import subprocess
+
+import faults
+import instances
+import pytest
+from keys import all_have, counts, fill, in_effect, save
+from messages import Message
+from waiting import wait_for
+
+OTHER_UNIT = "other-server.service"
+LISTENER = "python3 -c 'import socket, time; s = socket.create_server((\"0.0.0.0\", 6400)); time.sleep(600)'"
+
+
+@pytest.fixture
+def instance(everyone):
+    return everyone["ubuntu-facts"]
+
+
+@pytest.fixture
+def occupied_port(instance):
+    instance.run(f"systemd-run --unit {OTHER_UNIT} --uid nobody --working-directory /var/lib {LISTENER}")
+    wait_for(lambda: ":6400 " in instance.run("ss --listening --tcp --numeric"))
+    yield 6400
+    instance.run(f"systemctl stop {OTHER_UNIT}")
+
+
+@pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
+def test_rejects_occupied_port_and_missing_address(instance, occupied_port, playbook, options):
+    before = instance.run(f"cat {instance.conf}"), instance.pid()
+    change = {"redis_port": occupied_port, "redis_bind": ["127.0.0.1", "203.0.113.11"]}
+    run = playbook.run(change, ["--limit", instance.name, *options], fails=True)
+    remedy = f"systemctl disable --now {OTHER_UNIT}"
+    assert Message("HOST_PORT_IN_USE", occupied_port, instance, "/var/lib", remedy, "redis_port") in run.messages
+    remedy = f"redis_bind: [127.0.0.1, {instance.address}]"
+    assert Message("HOST_ADDRESS_MISSING", instance, "203.0.113.11", remedy) in run.messages
+    assert (instance.run(f"cat {instance.conf}"), instance.pid()) == before and run.changed == 0
+
+
+def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbook):
+    snapshot, limit = "/var/lib/redis/dump.rdb", ["--limit", instance.name]
+    instance.run(f"systemctl stop {instance.unit}; echo 'no snapshot' > {snapshot}; chown redis: {snapshot}")
+    assert "Wrong signature trying to load DB" in playbook.run({}, limit, fails=True).output
+    assert instance.host.run(f"systemctl is-active {instance.unit}").stdout.strip() == "inactive"
+    instance.run(f"rm {snapshot}")
+    playbook.run({}, limit)
+    assert instance.redis().ping()
+
+
+def test_keys_survive_a_reboot(everyone, standalone):
+    fill(standalone)
+    for instance in standalone.values():
+        save(instance)
+    instances.close(everyone)
+    for container in {instance.vars["lab_container"] for instance in standalone.values()}:
+        command = [instances.ROOT / "lab/podman", "restart", "--time", "30", container]
+        subprocess.run(command, check=True, capture_output=True)
+
+    def is_up():
+        try:
+            return all(instance.redis().ping() for instance in everyone.values())
+        except RuntimeError:  # SSH is not available yet.
+            return False
+
+    wait_for(is_up, 120)
+    assert counts(standalone) == all_have(standalone)
+
+
+def test_completes_an_interrupted_change(everyone, playbook):
+    """The integration tests interrupt the module after each step. This test kills the whole run, once per phase."""
+    instance = everyone["debian13"]
+    selected, limit = {instance.name: instance}, ["--limit", instance.name]
+    change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
+    fill(selected)
+    pid = instance.pid()
+    for has_reached_phase in (lambda: in_effect(selected, "maxclients") == {"12000"}, lambda: instance.pid() != pid):
+        playbook.kill_when(has_reached_phase, change, limit)
+        faults.kill_modules([instance])
+        leftovers = instance.host.run("pgrep --list-full --full '[c]istern-shadow'; cat /tmp/cistern-shadow-*/*.conf")
+        assert "requirepass" not in leftovers.stdout and "redis-server" not in leftovers.stdout
+    playbook.run(change, limit)
+    assert counts(selected) == all_have(selected)
+    assert in_effect(selected, "databases") == {"24"} and in_effect(selected, "appendonly") == {"yes"}
+    assert playbook.check(change, limit).changed == 0
+    playbook.run({}, limit)
+    assert counts(selected) == all_have(selected) and in_effect(selected, "appendonly") == {"no"}
+
+
+def test_completes_an_interrupted_installation(everyone, playbook):
+    first, second = everyone["debian12"], everyone["debian12-sessions"]
+    limit = ["--limit", f"{first},{second}"]
+    first.run(f"systemctl disable --now {first.unit} {second.unit} && apt-get purge -qy redis-server redis-tools")
+    first.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")
+    # The first run is killed during apt, which continues on the host; the second while it writes the configuration.
+    playbook.kill_when(lambda: first.host.run("pgrep -x apt-get || test -e /usr/bin/redis-cli").succeeded, {}, limit)
+    playbook.kill_when(lambda: first.host.file(f"/etc/systemd/system/{first.unit}.d").exists, {}, limit)
+    playbook.run({}, limit)
+    assert playbook.check({}, limit).changed == 0
+    for instance in (first, second):
+        assert instance.redis().ping()
+        assert not instance.host.file(f"{instance.conf}.before-cistern").exists, "the packaged file needs no backup"

@@ -1,0 +1,90 @@
+"""No configuration change loses keys, even when it is interrupted."""
+
+import itertools
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply
+from local_host import ModuleFailed
+from local_keys import KEYS, write_keys
+from messages import Message, raises
+from waiting import wait_for
+
+
+@pytest.mark.parametrize("save", [["900 1"], []], ids=["snapshots", "no_snapshots"])
+def test_switching_aof_on_and_off_keeps_all_keys(instance, reconfigure, save):
+    reconfigure({"save": save})
+    write_keys(instance)
+    for appendonly in ("yes", "no"):
+        pid = instance.service.pid
+        assert Message("REDIS_SWITCH_AOF", appendonly) in reconfigure({"save": save, "appendonly": appendonly})
+        assert instance.service.pid == pid and instance.call("DBSIZE") == KEYS
+        instance.service.restart()
+        assert instance.call("DBSIZE") == KEYS
+
+
+def test_enabling_aof_on_a_stopped_server_keeps_all_keys(instance, reconfigure):
+    write_keys(instance)
+    instance.service.stop()
+    reconfigure({"appendonly": True})
+    assert instance.get_config("appendonly") == "yes"
+    instance.service.restart()
+    assert instance.call("DBSIZE") == KEYS
+
+
+def test_restart_without_persistence_keeps_the_keys_and_leaves_no_snapshot(instance, reconfigure):
+    reconfigure({"save": ""})
+    assert instance.get_config("save") == ""
+    write_keys(instance)
+    reconfigure({"save": "", "databases": 20})
+    assert instance.call("DBSIZE") == KEYS and instance.get_config("databases") == "20"
+    assert not (instance.data_directory / "dump.rdb").exists()
+
+
+def test_data_directory_moves_only_while_the_server_is_empty(instance, reconfigure):
+    target, link = instance.host.make_directory("/srv"), instance.host.path("/link")
+    link.symlink_to(target)
+    instance.variables["redis_data_dir"] = f"{link}/data/"
+    write_keys(instance, 1)
+    with raises(ModuleFailed, "REDIS_DATA_PATH_CHANGED", "redis_data_dir", target / "data"):
+        reconfigure({})
+    instance.call("FLUSHALL")
+    reconfigure({})
+    assert instance.get_config("dir") == str(target / "data") and reconfigure({}) == []
+
+
+class Interrupted(BaseException):
+    """Stops the module without running its error handling."""
+
+
+@pytest.mark.parametrize("completed_steps", [1, 2, 3, 4])
+def test_completes_an_interrupted_change(instance, reconfigure, monkeypatch, completed_steps):
+    change = {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 900}
+    apply_step, counter = apply.apply, itertools.count(1)
+
+    def apply_and_interrupt(*arguments):
+        apply_step(*arguments)
+        if next(counter) == completed_steps:
+            raise Interrupted
+
+    write_keys(instance)
+    monkeypatch.setattr(apply, "apply", apply_and_interrupt)
+    with pytest.raises(Interrupted):
+        reconfigure(change)
+    reconfigure(change)
+    assert instance.call("DBSIZE") == KEYS
+    assert (instance.get_config("databases"), instance.get_config("appendonly")) == ("24", "yes")
+    assert reconfigure(change, check=True) == []
+
+
+def test_failed_snapshot_is_a_health_problem_until_one_succeeds(instance):
+    snapshot, status = instance.data_directory / "dump.rdb", "rdb_last_bgsave_status"
+    snapshot.mkdir()
+    instance.call("BGSAVE")
+    wait_for(lambda: instance.call("INFO")[status] == "err")
+    observed = instance.observe()
+    assert not observed["differs"]
+    assert observed["health"]["instance"] == [Message("REDIS_PERSISTENCE_FAILED", [status, "err"])]
+
+    snapshot.rmdir()
+    instance.call("SAVE")
+    assert instance.observe()["health"]["instance"] == []

@@ -1,0 +1,137 @@
+"""Replication without Sentinel: the servers determine the primary, and no role change discards keys."""
+
+from local_host import ModuleFailed
+from local_keys import KEYS, wait_for_keys, write_keys
+from messages import Message, raises
+from waiting import wait_for
+
+
+def has_drift(deployment):
+    return any(instance.observe()["differs"] for instance in deployment.instances)
+
+
+def wait_for_primary(deployment, primary):
+    assert primary.is_primary()
+    wait_for(lambda: all(other.is_replica_of(primary) for other in deployment.instances if other is not primary), 60)
+
+
+def promote_manually(deployment):
+    """Make the second instance the primary without changing the inventory, and return it."""
+    primary = deployment.instances[1]
+    write_keys(deployment.instances[0])
+    wait_for_keys(deployment.instances)
+    primary.call("REPLICAOF", "NO", "ONE")
+    for instance in deployment.instances:
+        if instance is not primary:
+            instance.call("REPLICAOF", primary.address, primary.port)
+        instance.call("CONFIG REWRITE")
+    wait_for_primary(deployment, primary)
+    return primary
+
+
+def test_keeps_a_manually_promoted_primary(deployment):
+    primary = promote_manually(deployment)
+    primary.call("SET", "written", "after")
+    assert not has_drift(deployment)
+    deployment.variables["redis_initial_primary"] = deployment.instances[0].name
+    assert not any(result["changed"] for result in deployment.configure())
+    wait_for_primary(deployment, primary)
+    wait_for_keys(deployment.instances, KEYS + 1)
+
+
+def test_reattaches_a_detached_replica(deployment):
+    primary, replica, _ = deployment.instances
+    replica.call("REPLICAOF", "NO", "ONE")
+    assert replica.configure(check=True)["steps"] == [Message("REDIS_ATTACH_REPLICA", primary.endpoint)]
+    deployment.converge()
+    assert replica.is_replica_of(primary) and not has_drift(deployment)
+
+
+def test_does_not_reattach_an_instance_with_its_own_keys(deployment):
+    primary, detached, _ = deployment.instances
+    detached.call("REPLICAOF", "NO", "ONE")
+    detached.call("SET", "unique", 1)
+    with raises(ModuleFailed, "REDIS_REPLICA_HAS_KEYS", 1, deployment.name, primary.name):
+        detached.configure()
+    assert detached.is_primary() and detached.call("GET", "unique") == "1"
+
+
+def test_does_not_attach_an_instance_with_keys_to_an_unreachable_primary(deployment):
+    primary, detached, _ = deployment.instances
+    detached.call("REPLICAOF", "NO", "ONE")
+    detached.call("SET", "unique", 1)
+    detached.call("CONFIG REWRITE")
+    detached.service.restart()  # Discards the replication ID that it shared with the primary.
+    primary.service.kill()
+    with raises(ModuleFailed, "REDIS_REPLICA_KEYS_UNVERIFIED", primary.name):
+        detached.configure()
+    assert detached.is_primary() and detached.call("GET", "unique") == "1"
+
+
+def test_does_not_start_a_primary_that_lost_its_data(deployment):
+    primary, *replicas = deployment.instances
+    write_keys(primary)
+    wait_for_keys(replicas)
+    primary.service.kill()
+    for path in [primary.config_file, *primary.data_directory.iterdir()]:
+        path.unlink()
+    with raises(ModuleFailed, "REDIS_PRIMARY_WOULD_START_EMPTY", KEYS, "REPLICAOF NO ONE"):
+        primary.configure()
+    assert not primary.service.pid
+    wait_for_keys(replicas)
+
+    replicas[0].call("REPLICAOF", "NO", "ONE")
+    deployment.converge()
+    wait_for_primary(deployment, replicas[0])
+    wait_for_keys(deployment.instances)
+
+
+def test_stopped_deployment_starts_with_its_previous_roles(deployment):
+    primary = promote_manually(deployment)
+    for instance in deployment.instances:
+        instance.service.stop()
+    deployment.converge()
+    wait_for_primary(deployment, primary)
+    wait_for_keys(deployment.instances)
+    assert not has_drift(deployment)
+
+
+def test_new_host_replicates_from_the_current_primary(deployment):
+    primary = promote_manually(deployment)
+    added = deployment.add_instance()
+    deployment.converge()
+    assert added.is_replica_of(primary) and added.call("DBSIZE") == KEYS
+    assert not has_drift(deployment)
+
+
+def test_does_not_restart_while_another_instance_is_down(deployment, short_timeouts):
+    primary, replica, stopped = deployment.instances
+    stopped.service.stop()
+    for instance in (replica, primary):
+        pid = instance.service.pid
+        with raises(ModuleFailed, "REDIS_REPLICA_UNREACHABLE", stopped.name):
+            instance.configure("restart", force_restart=True)
+        assert instance.service.pid == pid
+    deployment.converge()
+    assert stopped.is_replica_of(primary)
+
+
+def test_replicas_reconnect_after_a_password_change(deployment):
+    primary, *replicas = deployment.instances
+    deployment.variables["redis_password"] = "another replication password"
+    deployment.converge()
+    for replica in replicas:
+        assert replica.client().client_kill_filter(_type="master")
+    wait_for_primary(deployment, primary)
+    assert not has_drift(deployment)
+
+
+def test_detects_a_broken_replication_login_while_the_link_is_still_up(deployment, short_timeouts):
+    primary, replica, other = deployment.instances
+    deployment.variables["redis_config"] = {"masteruser": "nobody"}
+    deployment.configure()
+    with raises(ModuleFailed, "REDIS_CONNECTION_CHECK_FAILED", primary.address, other.address):
+        replica.configure("prove")
+    observed = replica.observe()
+    assert replica.is_replica_of(primary) and not observed["differs"]
+    assert Message("REDIS_NEW_CONNECTION_REFUSED", primary.address, primary.port) in observed["health"]["instance"]

@@ -1,0 +1,141 @@
+"""Live changes, restarts and drift of a standalone instance."""
+
+from types import SimpleNamespace
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis.conf import MARK
+from local_host import ModuleFailed
+from local_keys import KEYS, write_keys
+from local_redis import PASSWORD, PORT
+from messages import Message, raises
+from waiting import wait_for
+from writer import Writer
+
+
+def test_live_change_fails_no_request(instance, reconfigure):
+    pid, limits = instance.service.pid, "client-output-buffer-limit"
+    change = {"maxmemory": "96mb", "maxmemory-policy": "volatile-ttl", limits: ["pubsub 16mb 4mb 30"]}
+    with Writer(SimpleNamespace(redis=instance.client)) as writer:
+        assert reconfigure(change) == [Message("REDIS_SET_CONFIG", *change), Message("FILE_WRITE")]
+        wait_for(lambda: writer.written > 100)
+    assert writer.errors == [] and instance.service.pid == pid
+    assert instance.get_config("maxmemory") == str(96 << 20)
+    assert instance.get_config("maxmemory-policy") == "volatile-ttl"
+    assert "pubsub 16777216 4194304 30" in instance.get_config(limits)
+    assert reconfigure(change) == []
+
+
+def test_restarts_only_for_immutable_directives(instance, reconfigure):
+    write_keys(instance)
+    pid, change = instance.service.pid, {"databases": 32, "hz": 20}
+    planned = reconfigure(change, check=True)
+    assert planned[-1] == Message("UNIT_RESTART", instance.unit, ["databases", 16, 32]) and "hz" not in planned[-1]
+    assert reconfigure(change) == planned
+    assert instance.service.pid != pid and instance.call("DBSIZE") == KEYS
+    assert (instance.get_config("databases"), instance.get_config("hz")) == ("32", "20")
+    assert reconfigure(change) == []
+
+
+def test_pending_restart_is_reported_by_every_run(instance):
+    instance.variables["redis_config"] = {"databases": 32}
+    for changed in (True, False):
+        result = instance.configure()
+        assert result["pending"] == [Message("REDIS_RESTART_PENDING", ["databases", 16, 32])]
+        assert result["changed"] == changed and instance.get_config("databases") == "16"
+
+
+def test_changes_address_and_port_without_restart(instance, network, reconfigure):
+    write_keys(instance)
+    pid, addresses = instance.service.pid, [network.add_host().address, instance.address]
+    instance.variables.update(redis_bind=addresses, redis_port=PORT + 1)
+    assert reconfigure({})[0] == Message("REDIS_SET_CONFIG", "bind", ["port", PORT, PORT + 1])
+    assert all(instance.client(host=address).ping() for address in addresses)
+    with pytest.raises(redis.ConnectionError):
+        instance.client(port=PORT).ping()
+    assert reconfigure({}) == []
+
+    instance.variables.clear()
+    reconfigure({})
+    assert instance.call("DBSIZE") == KEYS and instance.service.pid == pid
+
+
+def test_removed_directive_returns_to_the_server_default(instance, reconfigure):
+    reconfigure({"hz": 50, "slowlog-max-len": 7})
+    assert instance.get_config("hz") == "50"
+    assert reconfigure({})
+    assert (instance.get_config("hz"), instance.get_config("slowlog-max-len")) == ("10", "128")
+
+
+def test_new_password_replaces_the_hash_left_by_config_rewrite(instance):
+    instance.call("CONFIG REWRITE")
+    instance.variables["redis_password"] = "new \"password\" with 'all' of \\ # it, äöü"
+    result = str(instance.configure())
+    assert PASSWORD not in result and "äöü" not in result
+    instance.service.restart()
+    assert instance.call("PING")
+    with pytest.raises(redis.AuthenticationError):
+        instance.client(password=PASSWORD).ping()
+    assert not instance.configure()["changed"]
+
+
+def test_rejected_configuration_is_not_written(instance, reconfigure):
+    before = instance.config_file.read_text()
+    with raises(ModuleFailed, "REDIS_CONFIG_REJECTED", instance.config_file):
+        reconfigure({"loadmodule": "/nowhere/else.so"})
+    assert instance.config_file.read_text() == before and instance.call("PING")
+
+
+def test_corrects_drift_of_the_running_server(instance, reconfigure):
+    instance.call("CONFIG SET", "maxmemory", "1mb")
+    assert reconfigure({}, check=True) == [Message("REDIS_SET_CONFIG", ["maxmemory", 1 << 20, 256 << 20])]
+    assert instance.get_config("maxmemory") == str(1 << 20)
+    reconfigure({})
+    assert instance.get_config("maxmemory") == str(256 << 20) and reconfigure({}, check=True) == []
+
+
+def test_corrects_drift_of_the_file(instance, reconfigure):
+    original = instance.config_file.read_text()
+    instance.config_file.write_text(original.replace("timeout 300", "timeout 7") + "maxclients 77\n")
+    assert reconfigure({}, check=True) == reconfigure({}) == [Message("FILE_WRITE", instance.config_file)]
+    assert instance.config_file.read_text() == original and reconfigure({}, check=True) == []
+
+
+def test_config_rewrite_is_not_drift(instance, reconfigure):
+    original = instance.config_file.read_text()
+    instance.call("CONFIG REWRITE")
+    assert instance.config_file.read_text() != original
+    assert reconfigure({}, check=True) == reconfigure({}) == []
+    instance.service.restart()
+    assert instance.call("PING")
+
+
+def test_keeps_a_backup_of_a_handwritten_file(instance):
+    original = instance.config_file.read_text()
+    handwritten = original.replace(MARK, "").replace("timeout 300", "timeout 5")
+    instance.config_file.write_text(handwritten)
+    instance.configure()
+    assert instance.config_file.with_suffix(".conf.before-cistern").read_text() == handwritten
+    assert instance.config_file.read_text() == original
+
+
+def test_applies_and_validates_included_files(instance, reconfigure):
+    included = instance.host.path("/etc/redis/local.conf")
+    included.write_text("maxclients 500\nhz 20\n")
+    change = {"include": str(included)}
+    reconfigure(change)
+    assert (instance.get_config("maxclients"), instance.get_config("hz")) == ("500", "20")
+    assert "900 1 300 10 60 10000" in instance.get_config("save")
+    instance.service.restart()
+    instance.call("CONFIG REWRITE")
+    assert instance.get_config("maxclients") == "500" and reconfigure(change) == []
+
+    included.write_text("maxclients 600\nhz 20\n")
+    assert Message("REDIS_SET_CONFIG", ["maxclients", 500, 600]) in reconfigure(change)
+
+    included.write_text("replicaof 127.0.0.1 1\n")
+    error = Message("REDIS_INCLUDE_FORBIDDEN_DIRECTIVE", [included, 1], "replicaof")
+    assert instance.observe()["wrong"] == [error]
+    with raises(ModuleFailed, error.code):
+        reconfigure(change)
+    assert instance.get_config("maxclients") == "600"
