@@ -1,39 +1,34 @@
-# A cache of three instances under Sentinel with its repository by SFTP, sessions by themselves on Redis 8 with theirs on S3, and
-# the machine that keeps both.
+# Two standalone instances and a storage host. cache1 backs up over SFTP; sessions1 runs Redis 8 and backs up to S3.
 all:
   vars:
     lab_network: backup
     lab_subnet: 10.213.13.0/24
     lab_suite: bookworm
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
-    redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
   children:
     redis:
       children:
         cache:
           vars:
             redis_deployment: cache
-            redis_mode: sentinel
-            # nobody waits for a second copier
+            # Start each transfer immediately.
             redis_group_config: {repl-diskless-sync-delay: 0}
             redis_backup:
               repository: sftp:vault@10.213.13.21:/srv/vault/cache
               password: 'throw-away#3\of$the{Depot}`für`'
               ssh_key: "{{ lookup('ansible.builtin.file', __lab_state ~ '/id_ed25519') }}"
               known_hosts: "{{ lookup('ansible.builtin.file', __lab_state ~ '/known_hosts') }}"
-              # the tests take them
+              # The tests start the jobs.
               schedule: yearly
               verify: yearly
           hosts:
             cache1: {ansible_host: 10.213.13.11}
-            cache2: {ansible_host: 10.213.13.12}
-            cache3: {ansible_host: 10.213.13.13}
         sessions:
           vars:
             redis_deployment: sessions
             redis_instance: sessions
             redis_port: 6380
-            redis_group_config: {appendonly: true, repl-diskless-sync-delay: 0}
+            redis_group_config: {appendonly: true, aof-timestamp-enabled: true, repl-diskless-sync-delay: 0}
             redis_backup:
               repository: s3:http://10.213.13.21:5000/cistern/sessions
               password: throw-away-4-of-molecule
@@ -42,7 +37,6 @@ all:
               keep: {last: 3}
           hosts:
             sessions1: {ansible_host: 10.213.13.14, lab_suite: trixie}
-    # no server of ours: it takes what is sent to it
     store:
       hosts:
         store1: {ansible_host: 10.213.13.21, lab_suite: trixie}

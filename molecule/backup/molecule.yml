@@ -1,5 +1,5 @@
-# Backups and what comes of them: three instances under Sentinel on restic 0.14, copied to SFTP; one by itself on restic 0.18,
-# copied to S3. The store is a machine of its own. See .config/molecule/config.yml for the rest.
+# Redis backup units, storage faults and the restore playbooks: restic 0.14 over SFTP and restic 0.18 with S3.
+# tests/integration/backup covers Sentinel deployments. Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import urllib.request
 from xml.etree import ElementTree
 
@@ -103,3 +104,9 @@ def some(instance, count):
     for number in range(count):
         pipeline.set(f"some:{number}", os.urandom(250).hex())
     pipeline.execute()
+
+
+def parse_metrics(text, deployment):
+    """Return {name without prefix: value} of the backup metrics in a textfile collector file."""
+    samples = re.findall(rf'^cistern_redis_backup_(\w+)\{{deployment="{deployment}"\}} (\S+)$', text, re.MULTILINE)
+    return {name: float(value) for name, value in samples}

@@ -1,5 +1,7 @@
 """All that a server holds: each key with its value, as its type is read, and when it expires."""
 
+import os
+
 READS = {
     "string": ("GET",),
     "list": ("LRANGE", 0, -1),
@@ -71,3 +73,9 @@ def fill(client, count):
     pipeline.execute_command("SELECT", 0)
     pipeline.set("user_online:1", "here")
     pipeline.execute()
+
+
+def fill_random(client, count):
+    """Replace a server's data with random strings, which a backup repository cannot deduplicate."""
+    client.flushall()
+    client.mset({f"random:{number}": os.urandom(250).hex() for number in range(count)})

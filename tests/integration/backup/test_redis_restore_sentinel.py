@@ -1,0 +1,175 @@
+"""Restoring a backup into a running Sentinel deployment, including interrupted and refused restores."""
+
+import json
+import types
+
+import background
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import Client
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import Restore
+from contents import contents, fill
+from local_backups import kill_current_process, run_until_killed
+from local_host import ModuleFailed
+from messages import Message, codes_in, raises
+from waiting import wait_for
+
+DOWN_AFTER_MILLISECONDS = 5000
+# A restore adds these to down-after-milliseconds and min-replicas-to-write.
+FAILOVER_SUSPENDED, WRITES_BLOCKED = 1_000_000_000, 1_000_000
+
+
+@pytest.fixture
+def data(jobs, primary, replicas):
+    """Back up the deployment, then damage its data. Return the contents as `backed_up` and `damaged`."""
+    with primary.client() as client:
+        client.flushall()
+        fill(client, 300)
+        # More keys than one SCAN page.
+        client.mset({f"user_profile:{number}": number for number in range(300, 1200)})
+        assert client.wait(2, 20000) == 2
+        assert jobs[replicas[0].name].run("take")["took"]
+        backed_up = contents(client)
+        client.unlink(*client.keys("user_profile:1*"))
+        client.mset({"user_profile:2": "wrong", "stray": 1})
+        assert client.wait(2, 20000) == 2
+        return types.SimpleNamespace(backed_up=backed_up, damaged=contents(client))
+
+
+@pytest.fixture
+def job(jobs, primary):
+    return jobs[primary.name]
+
+
+def read_down_after(cache):
+    return {each.client().sentinel_masters()["cache"]["down-after-milliseconds"] for each in cache.sentinels}
+
+
+@pytest.fixture
+def assert_serves(cache, find_primary):
+    """A function that requires a writable deployment with the given contents and its normal settings."""
+
+    def check(expected):
+        assert {instance.get_config("min-replicas-to-write") for instance in cache.instances} == {"1"}
+        assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}
+        find_primary()
+        for instance in cache.instances:
+            assert contents(instance.client()) == expected
+
+    return check
+
+
+class Writer(background.Background):
+    """Writes continuously without changing the data. Records error replies and other failures separately."""
+
+    def __init__(self, instance):
+        super().__init__()
+        self._client, self.replies, self.failures = instance.client(), set(), []
+
+    def _run(self):
+        while not self._stop.wait(0.005):
+            try:
+                self._client.delete("missing")
+            except redis.exceptions.ReadOnlyError:
+                self.replies.add("READONLY")
+            except redis.ResponseError as error:
+                self.replies.add(str(error).split()[0])
+            except redis.RedisError as error:
+                self.failures.append(error)
+
+
+def test_restores_without_failover_and_rolls_back(cache, jobs, job, primary, replicas, data, assert_serves):
+    planned = job.restore(check=True)
+    assert not jobs[replicas[0].name].restore()["acted"]
+    assert_serves(data.damaged)
+
+    with Writer(primary) as writer:
+        result = job.restore()
+    result["steps"].remove(Message("RESTORE_ROLLBACK_POINT", f"redis_restore_from={result['way_back']}"))
+    assert result["steps"] == planned["steps"]
+    assert primary.is_primary()
+    assert writer.failures == []
+    assert writer.replies and writer.replies <= {"NOREPLICAS", "READONLY"}
+    assert_serves(data.backed_up)
+    assert not any(server.configure(check=True)["changed"] for server in cache.instances + cache.sentinels)
+
+    job.restore(result["way_back"])
+    assert_serves(data.damaged)
+
+
+def test_restores_selected_key_families(job, data, assert_serves):
+    job.restore(redis_restore_families="-user_online")
+    assert_serves({key: value for key, value in data.backed_up.items() if key[1] != "user_online:1"})
+    job.restore(redis_restore_families="user_online")
+    assert_serves({key: value for key, value in data.backed_up.items() if key[1] == "user_online:1"})
+
+
+def test_refused_restore_changes_nothing(job, primary, data, assert_serves):
+    with raises(ModuleFailed, "BACKUP_NOT_FOUND", "1234abcd"):
+        job.restore("1234abcd")
+    with raises(ModuleFailed, "RESTORE_TIME_TOO_EARLY", "2001-01-01 00:00"):
+        job.restore("2001-01-01 00:00")
+    limit, policy = primary.get_config("maxmemory"), primary.get_config("maxmemory-policy")
+    primary.call("CONFIG", "SET", "maxmemory-policy", "noeviction", "maxmemory", "100kb")
+    try:
+        with raises(ModuleFailed, "RESTORE_EXCEEDS_MAXMEMORY"):
+            job.restore()
+    finally:
+        primary.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", policy)
+    assert_serves(data.damaged)
+
+
+def kill_before_saving():
+    Restore.save = kill_current_process
+
+
+def kill_while_loading():
+    execute = Client.execute_command
+
+    def execute_then_kill(client, *command):
+        reply = execute(client, *command)
+        if command[0] == "REPLICAOF":
+            kill_current_process()
+        return reply
+
+    Client.execute_command = execute_then_kill
+
+
+def kill_after_loading():
+    Restore.follow = kill_current_process
+
+
+@pytest.mark.parametrize("arrange_kill", [kill_before_saving, kill_while_loading, kill_after_loading])
+def test_next_run_finishes_killed_restore(cache, job, primary, data, assert_serves, arrange_kill):
+    def restore():
+        arrange_kill()
+        job.restore()
+
+    run_until_killed(restore)
+    assert int(primary.get_config("min-replicas-to-write")) >= WRITES_BLOCKED
+    assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS + FAILOVER_SUSPENDED}
+    journal = job.state / "journal.json"
+    saved = json.loads(journal.read_text())["way_back"] if journal.exists() else None
+    assert bool(saved) == (arrange_kill is not kill_before_saving)
+
+    result = job.restore()
+    assert_serves(data.backed_up)
+    # Partly restored data must not replace the rollback point.
+    assert ("RESTORE_ROLLBACK_POINT" in codes_in(result["steps"])) == (saved is None)
+    assert saved in (None, result["way_back"])
+
+
+def test_next_run_restores_after_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
+    save = Restore.save
+
+    def crash_then_save(restore, step):
+        primary.service.kill()
+        save(restore, step)
+
+    with pytest.MonkeyPatch.context() as patch, raises(ModuleFailed, "RESTORE_ROLLBACK_INCOMPLETE"):
+        patch.setattr(Restore, "save", crash_then_save)
+        job.restore()
+    primary.service.start()
+    assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}
+    jobs[find_primary().name].restore()
+    assert_serves(data.backed_up)

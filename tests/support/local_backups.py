@@ -1,0 +1,143 @@
+"""Redis backup jobs for a local Deployment of any mode, with a restic repository in a temporary directory.
+
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_backup=backup_settings(network)).converge()
+    jobs = install_backups(deployment)
+    jobs["cache2"].run("take")
+    jobs["cache1"].restore("latest")
+
+Each job is a child process that receives the role's configuration files as credentials, as it does under systemd.
+"""
+
+import json
+import multiprocessing
+import os
+import signal
+import sys
+from pathlib import Path
+from unittest import mock
+
+from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import VERBS
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from backups import parse_metrics
+from local_host import PLUGINS
+from local_role import ROOT
+from local_services import find_program
+from restic_keys import weaken_key
+
+LAUNCHER = f"""
+import json, os, pkgutil
+for name, value in json.loads(os.environ["OVERRIDES"]).items():
+    module, attribute = name.rsplit(".", 1)
+    setattr(pkgutil.resolve_name("{PLUGINS}.module_utils." + module), attribute, value)
+pkgutil.resolve_name("{PLUGINS}.module_utils.backup.__main__:main")()
+"""
+
+
+def backup_settings(network, name="cache", **settings):
+    """Return a value for redis_backup."""
+    repository = network.directory / f"repository-{name}"
+    return {"repository": str(repository), "password": f"repository-password-of-{name}", **settings}
+
+
+def install_backups(deployment):
+    """Create the repository of a converged deployment, and return {host name: BackupJobs}."""
+    jobs = {instance.name: BackupJobs(instance) for instance in deployment.instances}
+    first = jobs[deployment.instances[0].name]
+    first.run("init")
+    [key] = (first.repository / "keys").iterdir()
+    name, content = weaken_key(key.read_text(), deployment.variables["redis_backup"]["password"])
+    key.unlink()
+    key.with_name(name).write_text(content)
+    return jobs
+
+
+def run_until_killed(function):
+    """Call a function in a child process, which must end by calling kill_current_process()."""
+    process = multiprocessing.get_context("fork").Process(target=function, daemon=True)
+    process.start()
+    process.join(300)
+    assert process.exitcode == -signal.SIGKILL
+
+
+def kill_current_process(*_arguments):
+    os.kill(os.getpid(), signal.SIGKILL)
+
+
+class BackupJobs:
+    """The backup services of one instance."""
+
+    unit = "cistern-redis-backup-redis"
+
+    def __init__(self, instance):
+        self.instance, self.host = instance, instance.host
+        self.repository = Path(instance.hostvars["redis_backup"]["repository"])
+        self.state = self.host.make_directory("/var/lib/cistern/redis-backup/redis")
+        self.credentials = self.host.make_directory("/run/credentials/backup")
+        self._environment = {
+            "CREDENTIALS_DIRECTORY": str(self.credentials),
+            "STATE_DIRECTORY": str(self.state),
+            "PYTHONPATH": str(ROOT / "collections"),
+        }
+        for operation in VERBS["redis"]:
+            command = [sys.executable, "-c", LAUNCHER, "redis", operation]
+            self.host.services.define(self._unit_of(operation), command, kind="oneshot", env=self._environment)
+        self.configure()
+
+    def _unit_of(self, operation):
+        return f"{self.unit}@{operation}.service"
+
+    def configure(self, overrides=None):
+        """Write the credentials from the current inventory. `overrides` replaces constants below module_utils."""
+        variables = self.instance.role_variables()
+        files = {Path(file["path"]).suffix: file.get("content") for file in variables["__redis_backup_files"]}
+        job = self.host.relocate({**variables["__redis_backup_job"], "metrics": "/run/backup.prom"})
+        credentials = {
+            "job.json": json.dumps(job),
+            "repository.password": files[".password"],
+            "repository.json": files[".repository"],
+            "redis.password": self.host.path("/etc/cistern/cistern-backup.password").read_text(),
+        }
+        for name, content in credentials.items():
+            (self.credentials / name).write_text(content)
+        defaults = {
+            "backup.redis.shadow.BINARY": find_program("redis-server"),
+            # A job waits for the other processes in its cgroup, which here include pytest.
+            "backup.job.LAST_SECONDS": 0,
+            "redis.trust.FOLDER": self.host.overrides["module_utils.redis.trust.FOLDER"],
+        }
+        self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))
+
+    def run(self, operation, fails=False):
+        """Run a job as its timer would, and return its result. Jobs of different hosts may run in parallel threads."""
+        path = self.state / f"{operation}.json"
+        path.unlink(missing_ok=True)
+        done = self.host.services.systemctl("start", self._unit_of(operation))
+        assert path.exists(), done.stderr
+        result = json.loads(path.read_text())
+        assert bool(done.returncode) == fails == (not result["ok"]), result
+        return result
+
+    def back_up(self, check=False, **options):
+        """Run the redis_backup module. The hosts of a cluster need the same `moment`."""
+        arguments = {"unit": self._unit_of("now"), "result": str(self.state / "now.json"), **options}
+        return self.host.run("redis_backup", arguments, check)
+
+    def restore(self, backup="latest", check=False, **request):
+        """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
+        variables = self.instance.role_variables()
+        variables.values.update(request, redis_restore_from=backup)
+        module = "cistern.core.redis_restore"
+        [task] = [task for task in role_files.read("redis", "tasks/restore.yml") if module in task]
+        with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
+            return self.host.run("redis_restore", variables.evaluate(task[module]), check)
+
+    def snapshots(self):
+        return {path.name for path in self.repository.glob("snapshots/*")}
+
+    def leftovers(self):
+        """Return the working directories and repository locks that jobs have left behind."""
+        directories = [self.state / name for name in ("copy", "verify", "source", "restore")]
+        return [*filter(Path.exists, directories), *self.repository.glob("locks/*")]
+
+    def metrics(self):
+        return parse_metrics(self.host.path("/run/backup.prom").read_text(), self.instance.deployment.name)
