@@ -1,7 +1,6 @@
 """The backups of an instance, as tests see them: its units, run on its host, and what the store has of them."""
 
 import json
-import os
 import re
 import urllib.request
 from xml.etree import ElementTree
@@ -33,11 +32,12 @@ class Backups:
     def begin(self, verb):
         self.sh(f"systemctl start --no-block {self.unit}@{verb}")
 
-    def kill(self, program, words):
-        """Kill the run that has begun, all of it, as soon as it runs this program with these words."""
+    def start_and_kill(self, program, pattern):
+        """Start a backup, and kill the whole unit when it runs this program with matching arguments."""
         self.sh(
-            f"for i in $(seq 4000); do pgrep -x {program} -a | grep -q -e '{words}' && "
-            f"pkill -STOP -x {program} && exec systemctl kill --signal=KILL {self.unit}@take; sleep .01; done; exit 1"
+            f"systemctl reset-failed '{self.unit}*'; systemctl start --no-block {self.unit}@take; "
+            f"for i in $(seq 3000); do pkill -STOP -f '^/usr/bin/{program} .*{pattern}' && "
+            f"exec systemctl kill --signal=KILL {self.unit}@take; sleep .02; done; exit 1"
         )
 
     def idle(self, seconds=60):
@@ -94,16 +94,6 @@ def in_line(cache):
     online = primary(cache).redis().info("replication")["connected_slaves"]
     links = {each.redis().info("replication")["master_link_status"] for each in replicas(cache)}
     return online == len(cache) - 1 and links == {"up"}
-
-
-def some(instance, count):
-    """Put so many keys into a server, whose values nobody had before."""
-    client = instance.redis()
-    client.flushall()
-    pipeline = client.pipeline(transaction=False)
-    for number in range(count):
-        pipeline.set(f"some:{number}", os.urandom(250).hex())
-    pipeline.execute()
 
 
 def parse_metrics(text, deployment):

@@ -1,9 +1,10 @@
-"""The backups of the scenario, by host, and the machine that keeps them."""
+"""The backup units of the scenario's two instances, and the storage host."""
 
 import backups
+import faults
 import instances
 import pytest
-from waiting import wait_for
+from restic_keys import weaken_key
 
 
 @pytest.fixture(scope="session")
@@ -12,17 +13,24 @@ def store(inventory):
 
 
 @pytest.fixture(scope="session")
-def units(everyone, store):
-    """The backups of each instance, by host."""
-    return {name: backups.Backups(instance, store) for name, instance in everyone.items()}
+def cache(everyone, store):
+    """The units that back up over SFTP."""
+    units = backups.Backups(everyone["cache1"], store)
+    keys = f"{units.repository.rpartition(':')[2]}/keys"
+    name, content = weaken_key(faults.inside(store, f"cat {keys}/*"), units.instance.vars["redis_backup"]["password"])
+    faults.inside(store, f"rm {keys}/* && printf %s '{content}' > {keys}/{name}")
+    return units
 
 
 @pytest.fixture(scope="session")
-def cache(everyone):
-    return {name: instance for name, instance in everyone.items() if instance.vars["redis_deployment"] == "cache"}
+def sessions(everyone, store):
+    """The units that back up to S3."""
+    return backups.Backups(everyone["sessions1"], store)
 
 
 @pytest.fixture(autouse=True)
-def in_line(cache):
-    """Each test finds one primary, whose replicas have what it has."""
-    wait_for(lambda: backups.in_line(cache))
+def as_the_inventory_says(request, playbook):
+    """Tests undo their own changes, so converge only after a failure."""
+    yield
+    if getattr(request.node, "failed", False):
+        playbook.run()

@@ -1,4 +1,4 @@
-# Laid over the inventory of the scenario: the sessions are there for drills.
+# Added to the scenario inventory to allow restore tests on sessions1.
 all:
   children:
     redis_drill:
