@@ -9,7 +9,11 @@ from waiting import wait_for
 @pytest.fixture(scope="module")
 def cache(module_network):
     settings = backup_settings(module_network)
-    return Deployment(module_network, 3, redis_mode="sentinel", redis_backup=settings).converge()
+    deployment = Deployment(module_network, 3, redis_mode="sentinel", redis_backup=settings).converge()
+    for sentinel in deployment.sentinels:
+        # A restore waits for the Sentinels' next INFO, which by default takes up to ten seconds.
+        sentinel.call("SENTINEL", "DEBUG", "INFO-PERIOD", 1000)
+    return deployment
 
 
 @pytest.fixture(scope="module")
@@ -17,7 +21,7 @@ def jobs(cache):
     return install_backups(cache)
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def find_primary(cache):
     """A function that returns the primary once both replicas acknowledge its writes."""
 

@@ -12,24 +12,34 @@ from contents import contents, fill
 from local_backups import kill_current_process, run_until_killed
 from local_host import ModuleFailed
 from messages import Message, codes_in, raises
-from waiting import wait_for
 
 DOWN_AFTER_MILLISECONDS = 5000
 # A restore adds these to down-after-milliseconds and min-replicas-to-write.
 FAILOVER_SUSPENDED, WRITES_BLOCKED = 1_000_000_000, 1_000_000
 
 
-@pytest.fixture
-def data(jobs, primary, replicas):
-    """Back up the deployment, then damage its data. Return the contents as `backed_up` and `damaged`."""
-    with primary.client() as client:
-        client.flushall()
-        fill(client, 300)
-        # More keys than one SCAN page.
-        client.mset({f"user_profile:{number}": number for number in range(300, 1200)})
+def refill(client):
+    client.flushall()
+    fill(client, 100)
+    # More keys than one SCAN page.
+    client.mset({f"user_profile:{number}": number for number in range(100, 1100)})
+
+
+@pytest.fixture(scope="module")
+def backed_up(cache, jobs, find_primary):
+    """The contents of the latest backup."""
+    with find_primary().client() as client:
+        refill(client)
         assert client.wait(2, 20000) == 2
-        assert jobs[replicas[0].name].run("take")["took"]
-        backed_up = contents(client)
+        assert any(jobs[each.name].run("take")["took"] for each in cache.instances if not each.is_primary())
+        return contents(client)
+
+
+@pytest.fixture
+def data(backed_up, primary):
+    """Damage the deployment's data. Return the contents as `backed_up` and `damaged`."""
+    with primary.client() as client:
+        refill(client)
         client.unlink(*client.keys("user_profile:1*"))
         client.mset({"user_profile:2": "wrong", "stray": 1})
         assert client.wait(2, 20000) == 2
