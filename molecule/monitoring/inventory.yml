@@ -19,6 +19,15 @@ all:
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}
             # on each machine by itself, which a run warns of; the tests take them
             redis_backup: {repository: /srv/backup/cache, password: throw-away-4-of-molecule, schedule: yearly, verify: yearly}
+            # The tests create this table and its reader.
+            cache_families:
+              country:
+                key: "country:{code}"
+                type: string
+                ttl: 1800
+                warm: {sql: "SELECT code, row_to_json(c) AS value FROM countries c ORDER BY code", after: [failover]}
+            cache_warm_database: {user: cache_reader}
+            cache_warm_password: throw-away 6 of molecule
           hosts:
             redis1: {ansible_host: 10.213.9.11}
             redis2: {ansible_host: 10.213.9.12}
@@ -35,6 +44,7 @@ all:
         citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
         citus_password: 'throw-away#3\of$molecule {für} "dich"'
         citus_clients: [10.213.9.0/24]
+        citus_hba: [{database: chat, user: cache_reader, address: 10.213.9.0/24}]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-monitoring"
         # a folder of each node by itself; the tests take them
         citus_backup:

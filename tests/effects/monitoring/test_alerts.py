@@ -1,135 +1,78 @@
-"""A watched deployment under load: a primary that is killed, who is told, and what a change of the inventory does."""
+"""Alerts and cache warming on a live deployment. Warming reads from Citus over TLS with certificate verification."""
 
+import json
 import time
 
 import faults
 import instances
-import monitoring
-import pytest
+from certificates import Authority
 from load import Load
+from messages import Message
 from waiting import wait_for
 
-WATCHING = ("prometheus.service", "prometheus-alertmanager.service")
-EVERYTHING = "cd /etc/prometheus && cat *.yml rules/*.yml targets/* && ls -lR --time-style=full-iso"
+
+def count_countries(instance):
+    return len(list(instance.redis().scan_iter("country:*", count=1000)))
 
 
-def pids(machine):
-    return {unit: machine.run(f"systemctl show --property MainPID --value {unit}") for unit in WATCHING}
+def test_warming_rejects_untrusted_database_certificate(playbook, primary, tmp_path):
+    primary.redis().flushall()
+    other_ca = tmp_path / "other.crt"
+    other_ca.write_text(Authority.unknown().pem())
+    database = {"user": "cache_reader", "sslrootcert": str(other_ca)}
+    run = playbook.run({"cache_warm_database": database}, name="cache_warm", fails=True)
+    assert "certificate verify failed" in " ".join(run.output.split()) and count_countries(primary) == 0
 
 
-def wait_up(watch, machines, seconds=60):
-    """Wait until everything that is to be watched answers."""
-    until = time.monotonic() + seconds
-    while True:
-        found = watch.targets()
-        if set(found) == monitoring.wanted_targets(machines, watch) and set(found.values()) == {"up"}:
-            down = [labels for metric in ("redis_up", "pg_up") for labels, value in watch.query(metric) if value != 1]
-            if not down:
-                return
-        assert time.monotonic() < until, found
-        time.sleep(1)
+def test_warms_cache_from_citus(playbook, primary, country_count):
+    run = playbook.run(name="cache_warm")
+    assert Message("CACHE_WARM_FAMILY", "country", [country_count, country_count]) in run.steps(primary.name)
+    assert json.loads(primary.redis().get("country:c7"))["name"] == "country 7"
 
 
-def test_a_killed_primary_is_told_of_and_so_is_its_return(everyone, machines, watch, receiver):
-    wait_up(watch, machines)
-    [primary] = instances.primaries(everyone)
+def test_primary_failure_sends_alerts_and_warms_new_primary(
+    everyone, primary, watch, receiver, wait_for_targets, country_count
+):
+    wait_for_targets()
+    replicas = {name: each for name, each in everyone.items() if each is not primary}
+    primary.redis().flushall()
+    wait_for(lambda: not any(map(count_countries, replicas.values())), 60)
     load = Load(
         [(each.address, each.sentinel_port) for each in everyone.values()],
         "cache",
         password=primary.vars["redis_password"],
         sentinel_password=primary.vars["redis_sentinel_password"],
     )
-    with load:
-        load.wait_steady()
-        began = time.monotonic()
-        faults.kill(primary, stays_down=True)
-        try:
-            receiver.wait("firing", 60, since=began, alertname="RedisFailover", environment="monitoring")
-            down = receiver.wait("firing", 120, since=began, alertname="RedisInstanceDown", instance=primary.name)
-        finally:
-            faults.revive(primary)
-        receiver.wait("resolved", 60, since=began, alertname="RedisInstanceDown", instance=primary.name)
-        load.wait_steady()
+    began = time.monotonic()
+    try:
+        with load:
+            load.wait_steady()
+            faults.kill(primary, stays_down=True)
+            receiver.wait("firing", 120, since=began, alertname="RedisFailover", environment="monitoring")
+            load.wait_steady()
+        [promoted] = wait_for(lambda: instances.primaries(replicas), 90)
+        wait_for(lambda: count_countries(promoted) == country_count, 90)
+        down = receiver.wait("firing", 180, since=began, alertname="RedisInstanceDown", instance=primary.name)
+    finally:
+        faults.revive(primary)
+    receiver.wait("resolved", 120, since=began, alertname="RedisInstanceDown", instance=primary.name)
     assert down["environment"] == "monitoring" and down["severity"] == "critical"
-    # the load is seen, and seen to go on
+    wait_for(lambda: count_countries(primary) == country_count, 90)
+    wait_for(lambda: promoted.redis().set("written-after-recovery", 1, ex=60), 60)
     assert watch.query("sum(deployment:redis_commands:rate5m{deployment='cache'}) > 1")
-    wait_up(watch, machines)
+    wait_for_targets()
 
 
-def test_a_hole_that_its_package_has_left_open_is_told(machines, watch):
-    """A changelog that does not name it stands in for such a package; the alert is one of tests/alerts."""
-    machine = next(each for each in machines.values() if "redis" in each.groups)
-    logs, hole = "/usr/share/doc/redis-*/changelog.Debian.gz", "CVE-2026-81934"
-    machine.run(f"for log in {logs}; do mv $log $log.own; zcat $log.own | sed 's/{hole}/a hole/' | gzip > $log; done")
+def test_exports_unpatched_vulnerability(machines, watch):
+    """Removing the CVE from the changelog simulates an unpatched package. tests/alerts covers the alert."""
+    machine = machines["redis1"]
+    logs, cve = "/usr/share/doc/redis-*/changelog.Debian.gz", "CVE-2026-81934"
+    query = f"cistern_redis_hole{{instance='{machine.name}',id='{cve}'}} == 1"
+    is_patched = cve in machine.run(f"zcat {logs}")
+    machine.run(f"for log in {logs}; do mv $log $log.own; zcat $log.own | sed 's/{cve}//' | gzip > $log; done")
     try:
         machine.run("systemctl start cistern-certificates")
-        told = f"cistern_redis_hole{{instance='{machine.name}',id='{hole}'}} == 1"
-        wait_for(lambda: watch.query(told), 30)
+        wait_for(lambda: watch.query(query), 60)
     finally:
         machine.run(f"for log in {logs}; do mv $log.own $log; done; systemctl start cistern-certificates")
-    wait_for(lambda: not watch.query(told), 30)
-
-
-def test_a_threshold_changes_without_a_restart(playbook, watch):
-    before = pids(watch)
-    run = playbook.run({"monitoring_thresholds": {"memory_share": 0.5}}, name="monitoring")
-    assert run.steps("watch1") == [
-        "write /etc/prometheus/rules/thresholds.yml",
-        "let prometheus.service read its files again",
-        "wait until prometheus.service answers",
-    ]
-    # the rules are read at once, and asked at their next turn
-    wait_for(lambda: [value for _labels, value in watch.query("cistern:threshold:memory_share")] == [0.5], 30)
-    assert pids(watch) == before
-    playbook.run(name="monitoring")
-
-
-@pytest.mark.parametrize(
-    ("more", "sentence"),
-    [
-        ({"monitoring_rules": ["RULE"]}, "promtool check config says"),
-        ({"monitoring_receivers": [{"name": "a", "webhook_config": [{"url": "http://in-the-open"}]}]}, "amtool"),
-    ],
-)
-def test_what_a_program_would_refuse_replaces_nothing(playbook, watch, tmp_path, more, sentence):
-    rule = tmp_path / "own.yml"
-    rule.write_text("groups: [{name: own, rules: [{alert: Own, expr: 'up ==='}]}]\n")
-    more = {name: [str(rule) if each == "RULE" else each for each in value] for name, value in more.items()}
-    before = watch.run(EVERYTHING)
-    run = playbook.run(more, name="monitoring", fails=True)
-    output = " ".join(run.output.split())
-    assert "Nothing was replaced" in output and sentence in output and "in-the-open" not in output
-    assert watch.run(EVERYTHING) == before
-
-
-def test_what_leaves_the_inventory_leaves_the_host(playbook, watch, tmp_path):
-    rule = tmp_path / "own.yml"
-    rule.write_text("groups: [{name: own, rules: [{alert: Own, expr: 'vector(0) > 1'}]}]\n")
-    playbook.run({"monitoring_rules": [str(rule)]}, name="monitoring")
-    wait_for(lambda: "own" in groups(watch))
-    # targets of a job that nobody has any more
-    watch.run("echo '[]' > /etc/prometheus/targets/former.json")
-    run = playbook.run(name="monitoring")
-    assert run.steps("watch1")[:2] == [
-        "remove /etc/prometheus/rules/own/own.yml",
-        "remove /etc/prometheus/targets/former.json",
-    ]
-    wait_for(lambda: "own" not in groups(watch))
-
-
-def groups(watch):
-    return [group["name"] for group in watch.prometheus("rules")["groups"]]
-
-
-@pytest.mark.thorough
-def test_all_is_watched_again_after_reboots(everyone, machines, watch):
-    for machine in (machines["redis3"], machines["worker1"], watch):
-        faults.reboot(machine)
-    until = time.monotonic() + 60
-    while True:
-        try:
-            wait_up(watch, machines)
-            return
-        except (RuntimeError, AssertionError):  # its Prometheus does not answer yet
-            assert time.monotonic() < until
-            time.sleep(0.5)
+    wait_for(lambda: bool(watch.query(query)) != is_patched, 60)

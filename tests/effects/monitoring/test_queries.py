@@ -6,7 +6,6 @@ import sys
 import threading
 
 import instances
-import nodes
 
 KEYS = {
     "user_profile:{}": 1800,
@@ -21,9 +20,7 @@ KEYS = {
 }
 
 
-def test_every_query_has_an_answer_under_load(everyone, inventory):
-    cache = {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "cache"}
-    [primary] = instances.primaries(cache)
+def test_every_query_returns_data_under_load(everyone, inventory, primary, coordinator, ensure_redis_backups):
     pipeline = primary.redis().pipeline(transaction=False)
     for pattern, seconds in KEYS.items():
         for number in range(200):
@@ -33,11 +30,9 @@ def test_every_query_has_an_answer_under_load(everyone, inventory):
     reader = threading.Thread(target=read, args=[primary.redis(), ended], daemon=True)
     reader.start()
     try:
-        for each in cache.values():
+        for each in everyone.values():
             each.run("systemctl start cistern-cache-metrics-redis.service")
-            # one that was asked for, one by schedule, and what proves the newest
-            each.run("for verb in now take verify; do systemctl start cistern-redis-backup-redis@$verb || exit 1; done")
-        coordinator = nodes.coordinator_of(nodes.read(inventory))
+        ensure_redis_backups()
         unit = "cistern-citus-backup-citus"
         coordinator.run(f"for verb in full differential point verify; do systemctl start {unit}@$verb || exit 1; done")
         asked = subprocess.run(

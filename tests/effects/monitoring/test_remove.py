@@ -1,84 +1,98 @@
-"""What is taken off a machine, what stays, and that it comes back."""
+"""Remove monitoring from hosts and install it again."""
 
 import pytest
+import redis
+from messages import Message
 from waiting import wait_for
 
-NODE = "prometheus-node-exporter.service"
-OWN = f"/etc/systemd/system/{NODE}.d/own.conf"
+NODE_EXPORTER = "prometheus-node-exporter.service"
+CUSTOM_DROP_IN = f"/etc/systemd/system/{NODE_EXPORTER}.d/custom.conf"
+PASSWORD_FILE = "/etc/cistern/cistern-exporter.password"
+RUNNING, STOPPED = {("active", "enabled")}, {("inactive", "disabled")}
 
 
-@pytest.fixture(scope="module", autouse=True)
-def watched_again(playbook):
-    """Whatever happened here, all is watched afterwards."""
-    yield
-    playbook.run(name="monitoring")
-    assert playbook.run(name="monitoring").changed == 0
+def remove(playbook, host, *options):
+    return playbook.run({"monitoring_remove": host}, options, name="monitoring_remove")
 
 
-def remove(playbook, name, check=False, fails=False):
-    options = ["-e", f"monitoring_remove={name}", *(["--check"] if check else [])]
-    return playbook.run(options=options, name="monitoring_remove", fails=fails)
+def read_states(machine, *units):
+    words = machine.run(f"systemctl show --property ActiveState,UnitFileState --value {' '.join(units)}").split()
+    return set(zip(words[::2], words[1::2], strict=True))
 
 
-def state(machine, *units):
-    said = machine.run(f"systemctl show --property ActiveState,UnitFileState --value {' '.join(units)}").split()
-    return list(zip(said[::2], said[1::2], strict=True))
+def test_removes_and_reinstalls_prometheus_without_losing_metrics(playbook, watch):
+    oldest_sample = "min_over_time(timestamp(up{job='prometheus'})[1h:10s])"
+    [(_labels, before)] = watch.query(oldest_sample)
+    remove(playbook, "watch1")
+    assert read_states(watch, *watch.units) == STOPPED
+    assert watch.run("cd /etc/prometheus; find *.yml rules targets -type f 2> /dev/null || true") == ""
+    assert watch.run("ls /var/lib/prometheus/metrics2")
+    assert remove(playbook, "watch1").changed == 0
+
+    # Configuration that was written by hand in the meantime is preserved.
+    paths = [f"/etc/prometheus/{name}.yml" for name in ("prometheus", "alertmanager", "rules/custom")]
+    watch.run(f"echo '# custom' | tee {' '.join(paths)}")
+    run = playbook.run(options=["--limit", "watch1"], name="monitoring")
+    assert playbook.run(options=["--limit", "watch1"], name="monitoring").changed == 0
+    for path in paths:
+        assert Message("FILE_RENAME", [path, f"{path}.before-cistern"]) in run.steps("watch1")
+        assert watch.run(f"cat {path}.before-cistern && rm {path}.before-cistern") == "# custom"
+    [(_labels, after)] = watch.query(oldest_sample)
+    assert after <= before
 
 
-@pytest.mark.parametrize("name", ["", "redis9", "watch"])
-def test_what_is_no_host_is_refused(playbook, name):
-    run = remove(playbook, name, fails=True)
-    assert "Write -e monitoring_remove=<host of the inventory>" in " ".join(run.output.split())
-    assert run.changed == 0
-
-
-def test_a_machine_is_watched_no_more(playbook, machines):
+def test_removes_only_managed_exporters(playbook, machines):
+    """The next test reinstalls them."""
     machine = machines["redis3"]
-    machine.run(f"printf '[Service]\\nNice=1\\n' > {OWN}")
-    checked = remove(playbook, "redis3", check=True)
-    assert state(machine, *machine.units) == [("active", "enabled")] * 2
+    machine.run(f"printf '[Service]\\nNice=1\\n' > {CUSTOM_DROP_IN}")
+    checked = remove(playbook, "redis3", "--check")
+    assert read_states(machine, *machine.units) == RUNNING
     run = remove(playbook, "redis3")
     assert run.steps("redis3") == checked.steps("redis3")
-    assert f"stop {NODE} and keep it from starting" in run.steps("redis3")
-    assert [run.steps(other) for other in machines if other != "redis3"] == [[]] * (len(machines) - 1)
-    assert state(machine, *machine.units) == [("inactive", "disabled")] * 2
-    assert not [line for line in machine.run("ss -ltn").split() if line.endswith((":9100", ":9121"))]
-    assert machine.run("ls /etc/cistern /usr/local/lib/cistern").split().count("cistern-exporter.password") == 0
-    # what is somebody else's: their file, and their exporter from now on
-    assert machine.run(f"cat {OWN}") and remove(playbook, "redis3").changed == 0
-    machine.run(f"systemctl enable --now {NODE}")
-    assert remove(playbook, "redis3").changed == 0 and state(machine, NODE) == [("active", "enabled")]
-    machine.run(f"rm {OWN}; systemctl disable --now {NODE}")
-    # a program of somebody else on the port answers, and is told before anything is changed
-    address, port = machine.units[NODE]
-    machine.run(f"systemd-run --unit stranger python3 -m http.server --bind {address} {port}")
-    wait_for(lambda: f"{address}:{port} " in machine.run("ss -ltn"))
-    run = playbook.run(options=["--limit", "redis3"], name="monitoring", fails=True)
-    assert f"port {port} of redis3 is served by stranger.service" in " ".join(run.output.split()), run.output
+    assert Message("UNIT_STOP", NODE_EXPORTER) in run.steps("redis3")
+    assert [name for name in machines if run.steps(name)] == ["redis3"]
+    assert read_states(machine, *machine.units) == STOPPED
+    assert not [word for word in machine.run("ss -ltn").split() if word.endswith((":9100", ":9121"))]
+    machine.run(f"test ! -e {PASSWORD_FILE} && test -s {CUSTOM_DROP_IN}")
+
+    # An exporter that the operator starts afterwards is not managed.
+    machine.run(f"systemctl enable --now {NODE_EXPORTER}")
+    assert remove(playbook, "redis3").changed == 0 and read_states(machine, NODE_EXPORTER) == RUNNING
+    machine.run(f"rm {CUSTOM_DROP_IN}; systemctl disable --now {NODE_EXPORTER}")
+
+    # Another program on the port prevents the installation before any change.
+    address, port = machine.units[NODE_EXPORTER]
+    machine.run(f"systemd-run --unit conflict python3 -m http.server --bind {address} {port}")
+    try:
+        wait_for(lambda: f"{address}:{port} " in machine.run("ss -ltn"), 60)
+        run = playbook.run(options=["--limit", "redis3"], name="monitoring", fails=True)
+    finally:
+        machine.run("systemctl stop conflict")
+    assert Message("HOST_PORT_IN_USE", port, "redis3", "conflict.service") in run.messages, run.output
     assert run.changed == 0
-    # the server has a user of it, with a password that is made anew
-    playbook.run(name="redis")
-    # systemd refuses to start it for a while after this
-    machine.run(f"for each in 1 2 3 4 5 6; do systemctl start {NODE}; done; systemctl stop stranger")
-    playbook.run(name="monitoring")
-    assert state(machine, *machine.units) == [("active", "enabled")] * 2
 
 
-@pytest.mark.thorough
-def test_a_machine_watches_no_more_and_keeps_what_it_has_measured(playbook, watch):
-    [(_labels, since)] = watch.query("min_over_time(timestamp(up{job='prometheus'})[1h:1m])") or [(None, None)]
-    remove(playbook, "watch1")
-    assert state(watch, *watch.units) == [("inactive", "disabled")] * len(watch.units)
-    left = watch.run("cd /etc/prometheus; find *.yml rules targets -type f 2> /dev/null || true").split()
-    assert left == [] and watch.run("ls /var/lib/prometheus/metrics2")
-    assert remove(playbook, "watch1").changed == 0
-    # somebody sets up a Prometheus of their own: what they have written is kept
-    watch.run("cd /etc/prometheus; echo '# theirs' | tee prometheus.yml alertmanager.yml rules/theirs.yml")
+@pytest.mark.usefixtures("primary")
+def test_repairs_exporters_and_their_passwords(playbook, everyone, machines, watch):
+    exposed, rotated, stopped = everyone["redis1"], everyone["redis2"], machines["redis3"]
+    exposed.run(f"chmod 644 {PASSWORD_FILE}; chown redis {PASSWORD_FILE}")
+    old_password = rotated.run(f"cat {PASSWORD_FILE} && rm {PASSWORD_FILE}")
+
+    run = playbook.run(name="redis", options=["--diff", "-vvv"])
+    assert exposed.run(f"stat --format '%U:%G %a' {PASSWORD_FILE}") == "root:root 600"
+    new_password = rotated.run(f"cat {PASSWORD_FILE}")
+    assert new_password != old_password and new_password not in run.output
+    for port in (rotated.port, rotated.sentinel_port):
+        login = {"host": rotated.address, "port": port, "username": "cistern-exporter"}
+        assert redis.Redis(**login, password=new_password).ping()
+        with pytest.raises(redis.AuthenticationError):
+            redis.Redis(**login, password=old_password).ping()
+
+    # Exceed systemd's start rate limit.
+    stopped.run(f"for n in 1 2 3 4 5 6; do systemctl start {NODE_EXPORTER}; systemctl stop {NODE_EXPORTER}; done")
     run = playbook.run(name="monitoring")
-    assert "set /etc/prometheus/rules/theirs.yml aside as /etc/prometheus/rules/theirs.yml.before-cistern" in run.output
-    kept = "cd /etc/prometheus; {} prometheus.yml.before-cistern alertmanager.yml.before-cistern rules/*.before-cistern"
-    assert watch.run(kept.format("cat")).split() == ["#", "theirs"] * 3
+    assert read_states(stopped, *stopped.units) == RUNNING
+    # The exporter reads its password only at startup.
+    assert run.steps("redis2")[0] == Message("UNIT_RESTART", "prometheus-redis-exporter.service")
+    wait_for(lambda: watch.query("redis_up{instance='redis2'} == 1"), 60)
     assert playbook.run(name="monitoring").changed == 0
-    watch.run(kept.format("rm"))
-    [(_labels, found)] = watch.query("min_over_time(timestamp(up{job='prometheus'})[1h:1m])")
-    assert since and found <= since

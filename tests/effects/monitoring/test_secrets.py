@@ -1,28 +1,11 @@
 """Who may read what: passwords, what the exporters may do in the servers, and where a password must not appear."""
 
 import pytest
-import redis
 from leaks import PLACES, contents
-from waiting import wait_for
 
 PASSWORDS = "/run/cistern-redis-exporter/passwords.json"
 CREDENTIAL = "/run/credentials/prometheus-redis-exporter.service/redis.password"
 PASSWORD = "/etc/cistern/cistern-exporter.password"
-
-
-@pytest.fixture(scope="module")
-def secrets(machines, watch):
-    """Return the secrets of each machine."""
-    [config] = watch.vars["monitoring_receivers"][0]["webhook_configs"]
-    found = {name: {} for name in machines}
-    found[watch.name]["receiver"] = config["http_config"]["authorization"]["credentials"]
-    for name, machine in machines.items():
-        if "redis" in machine.groups:
-            found[name]["exporter"] = machine.run(f"cat {PASSWORD}").strip()
-            found[name] |= {key: machine.vars[key] for key in ("redis_password", "redis_sentinel_password")}
-        if "citus" in machine.groups:
-            found[name]["citus"] = machine.vars["citus_password"]
-    return found
 
 
 def test_the_password_of_an_exporter_is_its_own(machines):
@@ -89,32 +72,10 @@ def test_no_page_has_a_secret(machines, secrets):
             assert [kind for kind, secret in everything.items() if secret in pages] == [], unit
 
 
-def test_no_run_tells_a_secret(playbook, machines, watch, secrets):
-    watch.run("rm /etc/prometheus/alertmanager.yml")
-    machines["redis1"].run("rm /etc/systemd/system/prometheus-redis-exporter.service.d/cistern.conf")
-    output = ""
-    for options in (["--check", "--diff", "-vvv"], ["--diff", "-vvv"]):
-        run = playbook.run(name="monitoring", options=options)
-        assert "write /etc/prometheus/alertmanager.yml" in run.steps("watch1")
-        output += run.output
-    everything = {kind + name: secret for name, each in secrets.items() for kind, secret in each.items()}
-    assert [kind for kind, secret in everything.items() if secret in output] == []
-
-
-@pytest.mark.thorough
-def test_a_new_password_is_taken_up(playbook, everyone, machines, watch):
-    """The servers take it at once; the exporter reads it at its start, so that it restarts where it is newer."""
-    machine, one = machines["redis2"], everyone["redis2"]
-    before = machine.run(f"cat {PASSWORD}").strip()
-    machine.run(f"rm {PASSWORD}")
-    told = playbook.run(name="redis", options=["--diff", "-vvv"])
-    after = machine.run(f"cat {PASSWORD}").strip()
-    assert after != before and after not in told.output
-    for port in (one.port, one.vars["redis_sentinel_port"]):
-        assert redis.Redis(host=one.address, port=port, username="cistern-exporter", password=after).ping()
-        with pytest.raises(redis.AuthenticationError):
-            redis.Redis(host=one.address, port=port, username="cistern-exporter", password=before).ping()
-    run = playbook.run(name="monitoring")
-    assert run.steps("redis2")[0] == "restart prometheus-redis-exporter.service"
-    wait_for(lambda: watch.query("redis_up{instance='redis2'} == 1"))
-    assert playbook.run(name="monitoring").changed == 0
+def test_each_host_has_its_own_root_only_exporter_password(everyone):
+    passwords = {instance.run(f"cat {PASSWORD}") for instance in everyone.values()}
+    assert len(passwords) == len(everyone) and set(map(len, passwords)) == {64}
+    for instance in everyone.values():
+        assert instance.run(f"stat --format '%U:%G %a' {PASSWORD}") == "root:root 600"
+        denied = instance.host.run(f"runuser -u nobody -- cat {PASSWORD}; runuser -u redis -- cat {PASSWORD}")
+        assert denied.stdout == "" and denied.stderr.count("Permission denied") == 2

@@ -12,13 +12,15 @@ import instances
 import pytest
 import yaml
 from ansible.release import __version__ as locked
+from messages import Message, messages_in
+from waiting import wait_for
 
 HOST = "newest1"
 # Raised by hand, lest a release of somebody else turns a run red.
 NEWEST = "ansible-core==2.21.5"
-# The unit tests that ask something of ansible-core, the quickest first, and what they need besides.
-TESTS = [["common", "host", "app_env"], pytest.param(["redis", "firewall", "doctor"], marks=pytest.mark.thorough)]
-OF_THE_TESTS = ("psycopg[binary]", "pytest", "python-dotenv", "redis")
+# The unit tests that depend on ansible-core, and the other packages they need.
+UNIT_TESTS = ("common", "host", "app_env", "redis", "firewall", "doctor")
+TEST_PACKAGES = ("psycopg[binary]", "pytest", "python-dotenv", "redis")
 TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # What this machine's pip is told of its index goes for that of the host, but for what names a path of this machine.
@@ -87,34 +89,45 @@ def test_it_is_newer_than_the_one_that_is_locked(controller):
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
-def test_it_changes_nothing_that_is_right_and_warns_of_nothing(controller):
-    told = controller.play("site")
-    assert "changed=0" in told and not re.findall("(?:changed|failed|unreachable)=[1-9]", told), told
-    assert "WARNING" not in told and "DEPRECATION" not in told, told
+def test_corrects_drift(controller, everyone):
+    """The next test verifies that a second run changes nothing."""
+    client = everyone["redis1"].redis()
+    declared = client.config_get("slowlog-max-len")
+    client.config_set("slowlog-max-len", 77)
+    client.config_rewrite()
+    output = controller.play("redis", "--limit", "redis1")
+    assert Message("REDIS_SET_CONFIG", "slowlog-max-len") in messages_in(output) and "changed=1" in output, output
+    assert client.config_get("slowlog-max-len") == declared
 
 
-def test_it_changes_what_differs_once(controller, everyone):
-    request = ["--extra-vars", '{"redis_host_config": {"slowlog-max-len": 77}}', "--limit", "redis1"]
-    assert "set while running: slowlog-max-len" in controller.play("redis", *request)
-    assert everyone["redis1"].redis().config_get("slowlog-max-len") == {"slowlog-max-len": "77"}
-    assert "changed=0" in controller.play("redis", *request)
-    assert "changed=1" in controller.play("redis", "--limit", "redis1")
+def test_is_idempotent_without_warnings_after_redis_6_failover(controller, everyone, primary):
+    old = primary()
+    faults.kill(old, stays_down=True)
+    try:
+        others = {name: each for name, each in everyone.items() if each is not old}
+        [promoted] = wait_for(lambda: instances.primaries(others), 90)
+    finally:
+        faults.revive(old)
+    wait_for(lambda: old.redis().info("replication").get("master_link_status") == "up", 90)
+    output = controller.play("site")
+    assert "changed=0" in output and not re.findall("(?:changed|failed|unreachable)=[1-9]", output), output
+    assert "WARNING" not in output and "DEPRECATION" not in output, output
+    assert primary() is promoted
 
 
 def test_it_tells_where_a_mistake_stands(controller):
     """The line that a value came from is known to ansible-core alone, and how it says so is its own affair."""
     path = f"{Path(controller.inventory).parent}/wrong.yml"
     controller.run(f"cd /opt/controller && echo 'all: {{vars: {{redis_prot: 1}}}}' > {path}")
-    assert f"redis_prot ({path}:1): there is no such variable" in controller.play("redis", "-i", path)
+    assert Message("VAR_UNKNOWN", "redis_prot", f"{path}:1") in messages_in(controller.play("redis", "-i", path))
     controller.run(f"rm /opt/controller/{path}")
 
 
-@pytest.mark.parametrize("folders", TESTS, ids=lambda folders: folders[0])
-@pytest.mark.thorough
-def test_the_unit_tests_pass_with_it(controller, folders):
-    controller.run(f"/opt/controller/venv/bin/pip install --quiet {shlex.join(OF_THE_TESTS)}", **controller.of_pip)
+def test_unit_tests_pass(controller):
+    controller.run(f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.of_pip)
     listed = subprocess.run(["git", "ls-files"], cwd=instances.ROOT, capture_output=True, text=True, check=True)
     controller.copy(listed.stdout.splitlines())
-    words = shlex.join(f"tests/unit/{folder}" for folder in folders)
-    told = controller.run(f"cd /opt/controller && . venv/bin/activate && pytest {words} -q -p no:cacheprovider || true")
-    assert re.search(r"^\d{3,} passed", told.splitlines()[-1]) and " failed" not in told.splitlines()[-1], told
+    command = shlex.join(["pytest", "-q", "-p", "no:cacheprovider", *(f"tests/unit/{name}" for name in UNIT_TESTS)])
+    output = controller.run(f"cd /opt/controller && . venv/bin/activate && {command} || true")
+    summary = output.splitlines()[-1]
+    assert re.match(r"\d{3,} passed", summary) and not re.search("failed|error", summary), output

@@ -1,15 +1,11 @@
 """Redis 6.0 on Python 3.9 and systemd 247: what fails, changes and is asked there as on any newer one."""
 
+import doctor_look
 import exposure
-import faults
-import instances
 import pytest
 import sentinels
 from application import Application
 from waiting import wait_for
-
-# A Sentinel asks every second, and elects within two; a machine that is busy with other scenarios takes longer.
-AWAY = 15
 
 
 def test_it_is_the_oldest(everyone):
@@ -25,28 +21,25 @@ def test_the_docs_say_how_open_its_package_leaves_the_unit(everyone):
     assert exposure.documented()[exposure.release(instance.run)] == found and found[1] < found[0]
 
 
-def test_a_primary_that_is_killed_is_replaced(everyone, playbook, primary):
-    old = primary()
-    faults.kill(old, stays_down=True)
-    try:
-        others = {name: each for name, each in everyone.items() if each is not old}
-        wait_for(lambda: instances.primaries(others), AWAY)
-    finally:
-        faults.revive(old)
-    wait_for(lambda: old.role() == "slave")
-    new = primary()
-    assert playbook.run().changed == 0
-    assert primary() is new
+@pytest.fixture(scope="module")
+def app_env(playbook):
+    playbook.run(name="app_env")
 
 
-def test_passwords_and_settings_change_while_it_runs(inventory, everyone, playbook):
+def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, everyone, app_env, tmp_path):
+    """Debian 11 no longer patches its Redis package."""
+    found = doctor_look.look(playbook, inventory, tmp_path / "doctor.json")
+    assert found.code == 0 and found.critical == set(), found.output
+    assert found.of("warning") == {("redis-holes", name) for name in everyone}, found.output
+
+
+def test_passwords_and_settings_change_while_it_runs(inventory, everyone, playbook, app_env):
     pids = {name: each.pid() for name, each in everyone.items()}
     changed = {
         "redis_password": "another#1-for-a-while",
         "redis_sentinel_password": "another#2-for-a-while",
         "redis_config": {"maxmemory": "90mb", "slowlog-log-slower-than": 4321},
     }
-    playbook.run(name="app_env")
     try:
         # a Sentinel of that time takes one password alone: one of them has the new one before the others
         with Application(everyone["redis1"].host, {}, seconds=4) as application:
@@ -66,7 +59,6 @@ def test_passwords_and_settings_change_while_it_runs(inventory, everyone, playbo
         playbook.run()
 
 
-@pytest.mark.thorough
 def test_a_switchover_loses_nothing(playbook, load, primary):
     before = primary()
     with load:
@@ -77,7 +69,6 @@ def test_a_switchover_loses_nothing(playbook, load, primary):
     assert primary() is not before
 
 
-@pytest.mark.thorough
 def test_a_rolling_restart_loses_nothing(everyone, playbook, load):
     pids = {name: each.pid() for name, each in everyone.items()}
     with load:
@@ -97,14 +88,3 @@ def test_the_cache_is_filled_judged_and_dropped(playbook, primary, tmp_path):
     assert "user_profile" in next(tmp_path.glob("*.html")).read_text(encoding="utf-8"), run.output
     playbook.run({"family": "user_profile", "cache_invalidate": "cache"}, name="cache_invalidate")
     assert primary().redis().dbsize() == 0
-
-
-def test_the_doctor_finds_nothing_that_is_broken(playbook, everyone):
-    """It connects with the application's .env, which is written first."""
-    playbook.run(name="app_env")
-    # how quick this machine is, is not what is asked
-    slow = {"ping_ms": 1000, "connect_ms": 5000, "slow_command_ms": 5000, "latency_event_ms": 5000}
-    run = playbook.run({"doctor_thresholds": slow}, name="doctor")
-    # its distribution has left each of them with holes that are known
-    assert run.output.count("redis-holes:") == len(everyone)
-    assert f"0 critical, {len(everyone)} warnings" in run.output, run.output

@@ -1,12 +1,12 @@
-"""Each command of an alert's page runs as it stands there, on the machine that the alert names."""
+"""Every command in the alert runbooks works as written on the host that the alert names."""
 
 import os
 import re
 import shlex
 import subprocess
-import sys
 
 import instances
+import plays
 import pytest
 
 PAGES = instances.ROOT / "docs/alerts"
@@ -36,14 +36,11 @@ ON_HOSTS = [command for command in ALL if command not in PLAYBOOKS]
 
 
 @pytest.fixture(scope="module", autouse=True)
-def in_use(playbook, everyone):
-    """Something to look at: keys, backups, and the application's .env."""
-    playbook.run(name="app_env")
+def sample_data(app_env, everyone, ensure_redis_backups):
+    """Provide keys, backups and the application's .env for the commands to inspect."""
     [primary] = instances.primaries(everyone)
-    for number in range(20):
-        primary.redis().set(f"user_profile:{number}", "x")
-    for each in everyone.values():
-        each.run("for verb in now take verify; do systemctl start cistern-redis-backup-redis@$verb || exit 1; done")
+    primary.redis().mset({f"user_profile:{number}": "x" for number in range(20)})
+    ensure_redis_backups()
     yield
     primary.redis().flushall()
 
@@ -100,11 +97,6 @@ def test_a_playbook_runs(inventory, command, tmp_path):
         .replace("<deployment>", "cache")
         .replace("<database>", "chat")
     )
-    done = subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", *words[1:], "-e", f"cache_report_dir={tmp_path}"],
-        cwd=instances.ROOT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stdout
+    play = plays.Play([*words[1:], "-e", f"cache_report_dir={tmp_path}"])
+    output = play.communicate(timeout=300)[0]
+    assert play.returncode == 0, output

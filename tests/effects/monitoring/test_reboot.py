@@ -1,0 +1,11 @@
+"""Exporters, Prometheus and Alertmanager start at boot."""
+
+from concurrent.futures import ThreadPoolExecutor
+
+import faults
+
+
+def test_monitoring_resumes_after_reboot(machines, watch, wait_for_targets):
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(faults.reboot, [machines["redis3"], machines["worker1"], watch]))
+    wait_for_targets()
