@@ -23,10 +23,7 @@ tests:
         alertname: RedisBackupOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: The newest backup of cache is old, or there is none.
-              description: It is 2h 51m 0s old. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<cache><2h 51m 0s>'}
   - name: 'RedisBackupOld: exactly two periods and a half, and a quarter of an hour'
     interval: 1m
     input_series:
@@ -50,10 +47,7 @@ tests:
         alertname: RedisBackupOld
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: critical}
-            exp_annotations:
-              summary: The newest backup of sessions is old, or there is none.
-              description: It is 2h 51m 0s old. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<sessions><2h 51m 0s>'}
   - name: 'RedisBackupOld: a cluster, of which one node has not run since'
     interval: 1m
     input_series:
@@ -85,31 +79,19 @@ tests:
         alertname: RedisBackupOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: The newest backup of cache is old, or there is none.
-              description: No host has told of one for a day. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<cache>'}
       - eval_time: 1540m
         alertname: RedisBackupOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: The newest backup of cache is old, or there is none.
-              description: No host has told of one for a day. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<cache>'}
       - eval_time: 1550m
         alertname: RedisBackupOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: The newest backup of cache is old, or there is none.
-              description: No host has told of one for a day. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<cache>'}
           - exp_labels: {deployment: silent, severity: critical}
-            exp_annotations:
-              summary: The newest backup of silent is old, or there is none.
-              description: No host has told of one for a day. What has changed since is lost with the deployment.
-              runbook_url: docs/alerts/RedisBackupOld.md
+            exp_annotations: {values: '<silent>'}
   - name: 'RedisBackupFailed: nobody has taken one since'
     interval: 1m
     input_series:
@@ -128,10 +110,7 @@ tests:
         alertname: RedisBackupFailed
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
-            exp_annotations:
-              summary: The last run of the backup of cache on the machine of redis2 failed.
-              description: No host has taken one since. The newest is 11m 0s old.
-              runbook_url: docs/alerts/RedisBackupFailed.md
+            exp_annotations: {values: '<cache><redis2><11m 0s>'}
   - name: 'RedisBackupFailed: there was never one'
     interval: 1m
     input_series:
@@ -144,10 +123,7 @@ tests:
         alertname: RedisBackupFailed
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
-            exp_annotations:
-              summary: The last run of the backup of cache on the machine of redis2 failed.
-              description: No host has taken one since. There is none yet.
-              runbook_url: docs/alerts/RedisBackupFailed.md
+            exp_annotations: {values: '<cache><redis2>'}
   - name: 'RedisBackupFailed: instances by themselves, of which another has one'
     interval: 1m
     input_series:
@@ -163,10 +139,7 @@ tests:
         alertname: RedisBackupFailed
         exp_alerts:
           - exp_labels: {deployment: sessions, instance: s1, job: node, severity: warning}
-            exp_annotations:
-              summary: The last run of the backup of sessions on the machine of s1 failed.
-              description: No host has taken one since. The newest is 1h 10m 0s old.
-              runbook_url: docs/alerts/RedisBackupFailed.md
+            exp_annotations: {values: '<sessions><s1><1h 10m 0s>'}
   - name: 'RedisBackupFailed: another host has taken one, a moment before or after; the repository is away'
     interval: 1m
     input_series:
@@ -198,10 +171,7 @@ tests:
         alertname: RedisBackupRepositoryUnreachable
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
-            exp_annotations:
-              summary: The machine of redis2 does not reach the repository of the backups of cache.
-              description: Its last run could put nothing there, and cannot tell what is there. Other machines may reach it.
-              runbook_url: docs/alerts/RedisBackupRepositoryUnreachable.md
+            exp_annotations: {values: '<cache><redis2>'}
   - name: 'RedisBackupRepositoryUnreachable: a run that fails of something else, and one that reaches it again'
     interval: 1m
     input_series:
@@ -226,10 +196,7 @@ tests:
         alertname: RedisBackupVerificationFailed
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: critical}
-            exp_annotations:
-              summary: The backup of cache could not be verified on the machine of redis2.
-              description: It could not be restored, or is not what was copied. No other one has been verified since.
-              runbook_url: docs/alerts/RedisBackupVerificationFailed.md
+            exp_annotations: {values: '<cache><redis2>'}
   - name: 'RedisBackupVerificationFailed: instances by themselves, of which another was verified'
     interval: 1m
     input_series:
@@ -244,10 +211,7 @@ tests:
         alertname: RedisBackupVerificationFailed
         exp_alerts:
           - exp_labels: {deployment: sessions, instance: s1, job: node, severity: critical}
-            exp_annotations:
-              summary: The backup of sessions could not be verified on the machine of s1.
-              description: It could not be restored, or is not what was copied. No other one has been verified since.
-              runbook_url: docs/alerts/RedisBackupVerificationFailed.md
+            exp_annotations: {values: '<sessions><s1>'}
   - name: 'RedisBackupVerificationFailed: another host has verified one, within two minutes or while this is new'
     interval: 1m
     input_series:
@@ -280,10 +244,7 @@ tests:
         alertname: RedisBackupUnverified
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: No backup of cache has been verified for long, or ever.
-              description: The last time was 2h 46m 0s ago. Nobody knows whether they can be restored.
-              runbook_url: docs/alerts/RedisBackupUnverified.md
+            exp_annotations: {values: '<cache><2h 46m 0s>'}
   - name: 'RedisBackupUnverified: exactly two periods and a half, and then it is verified'
     interval: 1m
     input_series:
@@ -304,10 +265,7 @@ tests:
         alertname: RedisBackupUnverified
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: warning}
-            exp_annotations:
-              summary: No backup of sessions has been verified for long, or ever.
-              description: The last time was 2h 46m 0s ago. Nobody knows whether they can be restored.
-              runbook_url: docs/alerts/RedisBackupUnverified.md
+            exp_annotations: {values: '<sessions><2h 46m 0s>'}
   - name: 'RedisBackupShrunk: fewer than half, of as many as it takes'
     interval: 1m
     input_series:
@@ -324,10 +282,7 @@ tests:
         alertname: RedisBackupShrunk
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: The newest backup of cache has 49.9% of the keys of the one before it.
-              description: Keys were deleted or have expired. Older backups have them until they are forgotten by the rules of keep.
-              runbook_url: docs/alerts/RedisBackupShrunk.md
+            exp_annotations: {values: '<cache><49.9%>'}
   - name: 'RedisBackupShrunk: instances by themselves, of which one has lost keys'
     interval: 1m
     input_series:
@@ -344,10 +299,7 @@ tests:
         alertname: RedisBackupShrunk
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: warning}
-            exp_annotations:
-              summary: The newest backup of sessions has 10% of the keys of the one before it.
-              description: Keys were deleted or have expired. Older backups have them until they are forgotten by the rules of keep.
-              runbook_url: docs/alerts/RedisBackupShrunk.md
+            exp_annotations: {values: '<sessions><10%>'}
   - name: 'RedisBackupShrunk: half of them, a few, the first one, and a host that knows an older one'
     interval: 1m
     input_series:

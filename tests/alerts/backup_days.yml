@@ -24,7 +24,4 @@ tests:
         alertname: RedisBackupUnverified
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: No backup of cache has been verified for long, or ever.
-              description: There have been backups for more than a week. Nobody knows whether they can be restored.
-              runbook_url: docs/alerts/RedisBackupUnverified.md
+            exp_annotations: {values: '<cache>'}

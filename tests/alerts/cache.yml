@@ -22,11 +22,7 @@ tests:
         alertname: CacheKeysWithoutTtl
         exp_alerts:
           - exp_labels: {deployment: cache, family: user_profile, severity: warning}
-            exp_annotations:
-              summary: "1.1% of the keys of user_profile (cache) never expire."
-              description: >-
-                The policy gives them 1800 s. They stay until they are evicted, and are as old as they like.
-              runbook_url: docs/alerts/CacheKeysWithoutTtl.md
+            exp_annotations: {values: '<cache><user_profile><1.1%><1800>'}
   - name: 'CacheKeysWithoutTtl: one in a hundred, an empty family, a family without a time to live'
     interval: 1m
     input_series:
@@ -62,10 +58,7 @@ tests:
         alertname: CacheKeysOverTtl
         exp_alerts:
           - exp_labels: {deployment: cache, family: user_profile, severity: warning}
-            exp_annotations:
-              summary: "1.1% of the keys of user_profile (cache) live too long."
-              description: The policy allows 1800 s. The application writes another time, or has an old .env.
-              runbook_url: docs/alerts/CacheKeysOverTtl.md
+            exp_annotations: {values: '<cache><user_profile><1.1%><1800>'}
   - name: 'CacheKeysOverTtl: one in a hundred, an empty family, a family without a time to live'
     interval: 1m
     input_series:
@@ -97,11 +90,7 @@ tests:
         alertname: CacheKeysOfNoFamily
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: "1.1% of the keys in cache belong to no family."
-              description: >-
-                No pattern of cache_families fits them. Nobody says how long they live or what invalidates them.
-              runbook_url: docs/alerts/CacheKeysOfNoFamily.md
+            exp_annotations: {values: '<cache><1.1%>'}
   - name: 'CacheKeysOfNoFamily: one in a hundred, and an empty cache'
     interval: 1m
     input_series:
@@ -125,11 +114,7 @@ tests:
         alertname: CacheWalkOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: The keys of cache have not been counted for long, or never.
-              description: >-
-                The figures of its families are old. The walker runs by a timer on the machines of the deployment.
-              runbook_url: docs/alerts/CacheWalkOld.md
+            exp_annotations: {values: '<cache>'}
   - name: 'CacheWalkOld: never a walk'
     interval: 1m
     input_series:
@@ -140,11 +125,7 @@ tests:
         alertname: CacheWalkOld
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: The keys of cache have not been counted for long, or never.
-              description: >-
-                The figures of its families are old. The walker runs by a timer on the machines of the deployment.
-              runbook_url: docs/alerts/CacheWalkOld.md
+            exp_annotations: {values: '<cache>'}
   - name: 'CacheWalkOld: exactly three hours, and a deployment that is no cache'
     interval: 1m
     input_series:
@@ -272,8 +253,4 @@ tests:
         alertname: CacheWalkOld
         exp_alerts:
           - exp_labels: {deployment: feed, severity: warning}
-            exp_annotations:
-              summary: The keys of feed have not been counted for long, or never.
-              description: >-
-                The figures of its families are old. The walker runs by a timer on the machines of the deployment.
-              runbook_url: docs/alerts/CacheWalkOld.md
+            exp_annotations: {values: '<feed>'}

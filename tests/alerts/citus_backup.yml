@@ -19,10 +19,7 @@ tests:
         alertname: CitusBackupOld
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
-            exp_annotations:
-              summary: The newest backup of citus on worker1 is old, or there is none.
-              description: It is 2h 51m 0s old. A restore has to replay all WAL since, if that was archived.
-              runbook_url: docs/alerts/CitusBackupOld.md
+            exp_annotations: {values: '<citus><2h 51m 0s><worker1>'}
   - name: 'CitusBackupOld: exactly two periods and a half, and a quarter of an hour'
     interval: 1m
     input_series:
@@ -46,18 +43,12 @@ tests:
         alertname: CitusBackupOld
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
-            exp_annotations:
-              summary: The newest backup of citus on worker1 is old, or there is none.
-              description: There has been none for a day. Without one of each node the cluster cannot be restored.
-              runbook_url: docs/alerts/CitusBackupOld.md
+            exp_annotations: {values: '<citus><worker1>'}
       - eval_time: 1600m
         alertname: CitusBackupOld
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
-            exp_annotations:
-              summary: The newest backup of citus on worker1 is old, or there is none.
-              description: There has been none for a day. Without one of each node the cluster cannot be restored.
-              runbook_url: docs/alerts/CitusBackupOld.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusBackupOld: declared for a day, and no node tells of any'
     interval: 1m
     input_series:
@@ -68,10 +59,7 @@ tests:
         alertname: CitusBackupOld
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
-            exp_annotations:
-              summary: The newest backup of citus is old, or there is none.
-              description: There has been none for a day. Without one of each node the cluster cannot be restored.
-              runbook_url: docs/alerts/CitusBackupOld.md
+            exp_annotations: {values: '<citus>'}
   - name: 'CitusBackupOld: declared, and one node tells of some'
     interval: 1m
     input_series:
@@ -93,15 +81,9 @@ tests:
         alertname: CitusBackupFailed
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
-            exp_annotations:
-              summary: The last backup of citus on worker1 failed.
-              description: The newest one of this node is 1h 11m 0s old.
-              runbook_url: docs/alerts/CitusBackupFailed.md
+            exp_annotations: {values: '<citus><worker1><1h 11m 0s>'}
           - exp_labels: {deployment: citus, instance: worker2, job: node, severity: warning}
-            exp_annotations:
-              summary: The last backup of citus on worker2 failed.
-              description: This node has none yet.
-              runbook_url: docs/alerts/CitusBackupFailed.md
+            exp_annotations: {values: '<citus><worker2>'}
   - name: 'CitusBackupFailed: one that does not reach the repository, and one that was taken in the next run'
     interval: 1m
     input_series:
@@ -123,10 +105,7 @@ tests:
         alertname: CitusBackupRepositoryUnreachable
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
-            exp_annotations:
-              summary: The machine of worker1 does not reach the repository of the backups of citus.
-              description: Its last run could put nothing there. WAL waits on its disk meanwhile.
-              runbook_url: docs/alerts/CitusBackupRepositoryUnreachable.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusBackupRepositoryUnreachable: a run that fails of something else, and one that reaches it again'
     interval: 1m
     input_series:
@@ -149,15 +128,9 @@ tests:
         alertname: CitusArchiveFailing
         exp_alerts:
           - exp_labels: {instance: worker1, severity: critical}
-            exp_annotations:
-              summary: The WAL of worker1 does not get into the repository of its backups.
-              description: The oldest waits for 15m 1s. What changes now cannot be restored, and the disk fills until PostgreSQL stops.
-              runbook_url: docs/alerts/CitusArchiveFailing.md
+            exp_annotations: {values: '<worker1><15m 1s>'}
           - exp_labels: {instance: worker2, severity: critical}
-            exp_annotations:
-              summary: The WAL of worker2 does not get into the repository of its backups.
-              description: The oldest waits for 16m 0s. What changes now cannot be restored, and the disk fills until PostgreSQL stops.
-              runbook_url: docs/alerts/CitusArchiveFailing.md
+            exp_annotations: {values: '<worker2><16m 0s>'}
   - name: 'CitusArchiveFailing: two checks in a row'
     interval: 1m
     input_series:
@@ -172,15 +145,9 @@ tests:
         alertname: CitusArchiveFailing
         exp_alerts:
           - exp_labels: {instance: worker1, severity: critical}
-            exp_annotations:
-              summary: The WAL of worker1 does not get into the repository of its backups.
-              description: Its checks do not find it there. What changes now cannot be restored, and the disk fills until PostgreSQL stops.
-              runbook_url: docs/alerts/CitusArchiveFailing.md
+            exp_annotations: {values: '<worker1>'}
           - exp_labels: {instance: worker2, severity: critical}
-            exp_annotations:
-              summary: The WAL of worker2 does not get into the repository of its backups.
-              description: The oldest waits for 15m 1s. What changes now cannot be restored, and the disk fills until PostgreSQL stops.
-              runbook_url: docs/alerts/CitusArchiveFailing.md
+            exp_annotations: {values: '<worker2><15m 1s>'}
   - name: 'CitusArchiveFailing: one that waits for a quarter of an hour, and a check that failed once'
     interval: 1m
     input_series:
@@ -203,10 +170,7 @@ tests:
         alertname: CitusRestorePointOld
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
-            exp_annotations:
-              summary: The newest restore point of citus is old, or there is none.
-              description: It is 2h 51m 0s old. What all nodes have written since is lost with one of them.
-              runbook_url: docs/alerts/CitusRestorePointOld.md
+            exp_annotations: {values: '<citus><2h 51m 0s>'}
   - name: 'CitusRestorePointOld: exactly two periods and a half, and a quarter of an hour, and then there is one'
     interval: 1m
     input_series:
@@ -229,10 +193,7 @@ tests:
         alertname: CitusRestorePointOld
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
-            exp_annotations:
-              summary: The newest restore point of citus is old, or there is none.
-              description: There has been none for a day. Without one no backup can be restored.
-              runbook_url: docs/alerts/CitusRestorePointOld.md
+            exp_annotations: {values: '<citus>'}
   - name: 'CitusBackupVerificationFailed: one of two nodes'
     interval: 1m
     input_series:
@@ -244,10 +205,7 @@ tests:
         alertname: CitusBackupVerificationFailed
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
-            exp_annotations:
-              summary: The backup of citus could not be verified on worker1.
-              description: It could not be restored, or it lacks shards of this node. Without one of each node the cluster cannot be restored.
-              runbook_url: docs/alerts/CitusBackupVerificationFailed.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusBackupVerificationFailed: it was verified in the next run'
     interval: 1m
     input_series:
@@ -273,10 +231,7 @@ tests:
         alertname: CitusBackupUnverified
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
-            exp_annotations:
-              summary: No backup of citus on worker1 has been verified for long, or ever.
-              description: The last time was 2h 46m 0s ago. Nobody knows whether they can be restored.
-              runbook_url: docs/alerts/CitusBackupUnverified.md
+            exp_annotations: {values: '<citus><worker1><2h 46m 0s>'}
   - name: 'CitusBackupUnverified: exactly two periods and a half, and then it is verified'
     interval: 1m
     input_series:
@@ -295,12 +250,7 @@ tests:
         alertname: CitusBackupShrunk
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
-            exp_annotations:
-              summary: The newest backup of citus on worker1 has 49.9% of the bytes of the one before it.
-              description: >-
-                Rows were deleted, or shards have moved to another node. Older backups have them until they are forgotten by the
-                rules of keep.
-              runbook_url: docs/alerts/CitusBackupShrunk.md
+            exp_annotations: {values: '<citus><worker1><49.9%>'}
   - name: 'CitusBackupShrunk: half of it, a small one, and the first one'
     interval: 1m
     input_series:

@@ -22,7 +22,4 @@ tests:
         alertname: CitusBackupUnverified
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
-            exp_annotations:
-              summary: No backup of citus on worker1 has been verified for long, or ever.
-              description: There have been backups for more than a week. Nobody knows whether they can be restored.
-              runbook_url: docs/alerts/CitusBackupUnverified.md
+            exp_annotations: {values: '<citus><worker1>'}

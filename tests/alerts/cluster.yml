@@ -17,10 +17,7 @@ tests:
         alertname: RedisClusterDown
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
-            exp_annotations:
-              summary: feed refuses all clients (CLUSTERDOWN).
-              description: No majority of its primaries reaches each other, or slots are missing and it serves only all of them.
-              runbook_url: docs/alerts/RedisClusterDown.md
+            exp_annotations: {values: '<feed>'}
       - {eval_time: 5m, alertname: RedisClusterNodeCutOff, exp_alerts: []}
   - name: 'RedisClusterNodeCutOff: one refuses, and another serves'
     interval: 1m
@@ -34,10 +31,7 @@ tests:
         alertname: RedisClusterNodeCutOff
         exp_alerts:
           - exp_labels: {job: redis, deployment: feed, instance: feed2, severity: critical}
-            exp_annotations:
-              summary: The node feed2 of feed refuses its clients (CLUSTERDOWN).
-              description: It does not reach most of the primaries, and others serve without it.
-              runbook_url: docs/alerts/RedisClusterNodeCutOff.md
+            exp_annotations: {values: '<feed><feed2>'}
   - name: 'RedisClusterDown: a node serves, or it is no cluster'
     interval: 1m
     input_series:
@@ -61,10 +55,7 @@ tests:
         alertname: RedisSlotsUnserved
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
-            exp_annotations:
-              summary: Nobody serves 5462 of the 16384 slots of feed.
-              description: A primary is gone, and no replica has taken over. Clients do not get the keys of these slots.
-              runbook_url: docs/alerts/RedisSlotsUnserved.md
+            exp_annotations: {values: '<feed><5462>'}
   - name: 'RedisSlotsUnserved: nobody serves, as all slots have to be there'
     interval: 1m
     input_series:
@@ -77,10 +68,7 @@ tests:
         alertname: RedisSlotsUnserved
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
-            exp_annotations:
-              summary: Nobody serves 5462 of the 16384 slots of feed.
-              description: A primary is gone, and no replica has taken over. Clients do not get the keys of these slots.
-              runbook_url: docs/alerts/RedisSlotsUnserved.md
+            exp_annotations: {values: '<feed><5462>'}
   - name: 'RedisSlotsUnserved: all are served, and a node that is cut off does not see it'
     interval: 1m
     input_series:
@@ -106,10 +94,7 @@ tests:
         alertname: RedisShardReplicasMissing
         exp_alerts:
           - exp_labels: {job: redis, deployment: feed, instance: feed2, severity: warning}
-            exp_annotations:
-              summary: The primary feed2 of feed lacks 1 replicas.
-              description: Without any, the loss of its machine is that of its keys, and of its part of the service.
-              runbook_url: docs/alerts/RedisShardReplicasMissing.md
+            exp_annotations: {values: '<feed><feed2><1>'}
   - name: 'RedisShardReplicasMissing: each has its own, none is wanted, or it is no cluster'
     interval: 1m
     input_series:
@@ -135,10 +120,7 @@ tests:
         alertname: RedisClusterStranger
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
-            exp_annotations:
-              summary: feed has 1 nodes more than the inventory.
-              description: The bus between the nodes has no password. Who reaches it can join, and take slots with all that clients write there.
-              runbook_url: docs/alerts/RedisClusterStranger.md
+            exp_annotations: {values: '<feed><1>'}
   - name: 'RedisClusterStranger: those of the inventory, or one less'
     interval: 1m
     input_series:

@@ -18,10 +18,7 @@ tests:
         alertname: RedisNoPrimary
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: cache has no primary.
-              description: No instance that can be reached says that it is one. Writes fail.
-              runbook_url: docs/alerts/RedisNoPrimary.md
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisNoPrimary: nothing is left'
     interval: 1m
     input_series:
@@ -33,10 +30,7 @@ tests:
         alertname: RedisNoPrimary
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: cache has no primary.
-              description: No instance that can be reached says that it is one. Writes fail.
-              runbook_url: docs/alerts/RedisNoPrimary.md
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisNoPrimary: one is there, or none is wanted'
     interval: 1m
     input_series:
@@ -61,10 +55,7 @@ tests:
         alertname: RedisTwoPrimaries
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: cache has 2 primaries.
-              description: They are redis1 redis2. What the wrong one takes is lost when it becomes a replica.
-              runbook_url: docs/alerts/RedisTwoPrimaries.md
+            exp_annotations: {values: '<cache><2><redis1><redis2>'}
   - name: 'RedisTwoPrimaries: one primary, and instances that know nothing of each other'
     interval: 1m
     input_series:
@@ -90,18 +81,12 @@ tests:
         alertname: RedisFailover
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: cache has another primary than 15 minutes ago.
-              description: Now it is redis2. If nobody has asked for it, the former one was gone for a while.
-              runbook_url: docs/alerts/RedisFailover.md
+            exp_annotations: {values: '<cache><redis2>'}
       - eval_time: 25m
         alertname: RedisFailover
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: cache has another primary than 15 minutes ago.
-              description: Now it is redis2. If nobody has asked for it, the former one was gone for a while.
-              runbook_url: docs/alerts/RedisFailover.md
+            exp_annotations: {values: '<cache><redis2>'}
       - {eval_time: 26m, alertname: RedisFailover, exp_alerts: []}
   - name: 'RedisFailover: the first day, and a primary that was only restarted'
     interval: 1m
@@ -129,10 +114,7 @@ tests:
         alertname: RedisReplicationLinkDown
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: redis, master_host: "192.0.2.1", master_port: "6379", severity: warning}
-            exp_annotations:
-              summary: The replica redis2 (cache) has no link to its primary.
-              description: "It follows 192.0.2.1:6379, and its data grows old."
-              runbook_url: docs/alerts/RedisReplicationLinkDown.md
+            exp_annotations: {values: '<cache><redis2><192.0.2.1><6379>'}
   - name: 'RedisReplicationLinkDown: a link that comes back, and a primary that needs none'
     interval: 1m
     input_series:
@@ -161,10 +143,7 @@ tests:
         alertname: RedisReplicaLag
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning, slave_ip: "192.0.2.2", slave_port: "6379", slave_state: online}
-            exp_annotations:
-              summary: "The replica 192.0.2.2:6379 of cache is 10MiB behind."
-              description: Its primary redis1 writes faster than it follows. A failover to it would lose these writes.
-              runbook_url: docs/alerts/RedisReplicaLag.md
+            exp_annotations: {values: '<cache><redis1><192.0.2.2><6379><10Mi>'}
   - name: 'RedisReplicaLag: 10 MiB, and one that still copies'
     interval: 1m
     input_series:
@@ -191,10 +170,7 @@ tests:
         alertname: RedisReplicasMissing
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: cache lacks 1 replicas.
-              description: The inventory has more than the primary knows. Fewer can take over.
-              runbook_url: docs/alerts/RedisReplicasMissing.md
+            exp_annotations: {values: '<cache><1>'}
   - name: 'RedisReplicasMissing: as many as wanted, and none wanted'
     interval: 1m
     input_series:
@@ -225,10 +201,7 @@ tests:
         alertname: RedisWritesRefused
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: "cache refuses writes: its primary has 0 good replicas."
-              description: This is fewer than min-replicas-to-write. Clients get NOREPLICAS.
-              runbook_url: docs/alerts/RedisWritesRefused.md
+            exp_annotations: {values: '<cache><0>'}
   - name: 'RedisWritesRefused: no replica at all'
     interval: 1m
     input_series:
@@ -241,10 +214,7 @@ tests:
         alertname: RedisWritesRefused
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: "cache refuses writes: its primary has 0 good replicas."
-              description: This is fewer than min-replicas-to-write. Clients get NOREPLICAS.
-              runbook_url: docs/alerts/RedisWritesRefused.md
+            exp_annotations: {values: '<cache><0>'}
   - name: 'RedisWritesRefused: just enough, none needed, no primary'
     interval: 1m
     input_series:
@@ -282,10 +252,7 @@ tests:
         alertname: RedisSentinelDown
         exp_alerts:
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
-            exp_annotations:
-              summary: The Sentinel on redis1 does not answer.
-              description: The others still decide, as long as they are a majority.
-              runbook_url: docs/alerts/RedisSentinelDown.md
+            exp_annotations: {values: '<redis1>'}
   - name: 'RedisSentinelDown: it answers and refuses a command; an instance is down'
     interval: 1m
     input_series:
@@ -312,10 +279,7 @@ tests:
         alertname: RedisSentinelQuorumLost
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: No Sentinel of cache reaches a quorum.
-              description: If its primary fails now, nobody takes over.
-              runbook_url: docs/alerts/RedisSentinelQuorumLost.md
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisSentinelQuorumLost: none is known'
     interval: 1m
     input_series:
@@ -327,10 +291,7 @@ tests:
         alertname: RedisSentinelQuorumLost
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: No Sentinel of cache reaches a quorum.
-              description: If its primary fails now, nobody takes over.
-              runbook_url: docs/alerts/RedisSentinelQuorumLost.md
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisSentinelQuorumLost: one is cut off, the others are enough'
     interval: 1m
     input_series:
@@ -368,10 +329,7 @@ tests:
         alertname: RedisSentinelQuorumLost
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: No Sentinel of cache reaches a quorum.
-              description: If its primary fails now, nobody takes over.
-              runbook_url: docs/alerts/RedisSentinelQuorumLost.md
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisSentinelsMissing: one reaches only two'
     interval: 1m
     input_series:
@@ -386,11 +344,7 @@ tests:
         alertname: RedisSentinelsMissing
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: A Sentinel of cache lacks 1 others.
-              description: >-
-                The inventory has more Sentinels than it reaches. One more that is lost may cost the quorum.
-              runbook_url: docs/alerts/RedisSentinelsMissing.md
+            exp_annotations: {values: '<cache><1>'}
   - name: 'RedisSentinelsMissing: all reach all'
     interval: 1m
     input_series:
@@ -422,10 +376,7 @@ tests:
         alertname: RedisSentinelsDisagree
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
-            exp_annotations:
-              summary: The Sentinels of cache name 2 primaries.
-              description: Clients are sent to different servers, depending on the Sentinel that they ask.
-              runbook_url: docs/alerts/RedisSentinelsDisagree.md
+            exp_annotations: {values: '<cache><2>'}
   - name: 'RedisSentinelsDisagree: they agree again, within two minutes'
     interval: 1m
     input_series:
@@ -455,10 +406,7 @@ tests:
         alertname: RedisSentinelTilt
         exp_alerts:
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
-            exp_annotations:
-              summary: The Sentinel on redis1 is in TILT mode.
-              description: Its clock jumped or its machine stood still. It watches and takes part in no failover.
-              runbook_url: docs/alerts/RedisSentinelTilt.md
+            exp_annotations: {values: '<redis1>'}
   - name: 'RedisSentinelTilt: for a moment'
     interval: 1m
     input_series:

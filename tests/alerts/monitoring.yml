@@ -12,18 +12,10 @@ tests:
         alertname: Watchdog
         exp_alerts:
           - exp_labels: {severity: "none"}
-            exp_annotations:
-              summary: Alerts reach their receiver.
-              description: This one fires always. A receiver that misses it knows that the monitoring is down.
-              runbook_url: docs/alerts/Watchdog.md
       - eval_time: 60m
         alertname: Watchdog
         exp_alerts:
           - exp_labels: {severity: "none"}
-            exp_annotations:
-              summary: Alerts reach their receiver.
-              description: This one fires always. A receiver that misses it knows that the monitoring is down.
-              runbook_url: docs/alerts/Watchdog.md
   - name: 'PrometheusConfigReloadFailed: the last one is refused'
     interval: 1m
     input_series:
@@ -34,10 +26,7 @@ tests:
         alertname: PrometheusConfigReloadFailed
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
-            exp_annotations:
-              summary: Prometheus on monitor1 runs with an old configuration.
-              description: The last one that it was given is refused. New targets and rules have no effect.
-              runbook_url: docs/alerts/PrometheusConfigReloadFailed.md
+            exp_annotations: {values: '<monitor1>'}
   - name: 'PrometheusConfigReloadFailed: it is in effect'
     interval: 1m
     input_series:
@@ -56,10 +45,7 @@ tests:
         alertname: PrometheusRuleFailures
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, rule_group: "/etc/prometheus/rules/redis.yml;redis", severity: critical}
-            exp_annotations:
-              summary: Prometheus on monitor1 cannot evaluate rules of /etc/prometheus/rules/redis.yml;redis.
-              description: Alerts of this group may be silent.
-              runbook_url: docs/alerts/PrometheusRuleFailures.md
+            exp_annotations: {values: '<monitor1></etc/prometheus/rules/redis.yml;redis>'}
   - name: 'PrometheusRuleFailures: it failed once, before'
     interval: 1m
     input_series:
@@ -80,10 +66,7 @@ tests:
         alertname: PrometheusNotificationsFailing
         exp_alerts:
           - exp_labels: {alertmanager: "http://127.0.0.1:9093/api/v2/alerts", instance: monitor1, job: prometheus, severity: critical}
-            exp_annotations:
-              summary: Prometheus on monitor1 cannot hand alerts to Alertmanager.
-              description: They are refused or dropped, 1 a second.
-              runbook_url: docs/alerts/PrometheusNotificationsFailing.md
+            exp_annotations: {values: '<monitor1><1>'}
   - name: 'PrometheusNotificationsFailing: dropped'
     interval: 1m
     input_series:
@@ -96,10 +79,7 @@ tests:
         alertname: PrometheusNotificationsFailing
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
-            exp_annotations:
-              summary: Prometheus on monitor1 cannot hand alerts to Alertmanager.
-              description: They are refused or dropped, 1 a second.
-              runbook_url: docs/alerts/PrometheusNotificationsFailing.md
+            exp_annotations: {values: '<monitor1><1>'}
   - name: 'PrometheusNotificationsFailing: none'
     interval: 1m
     input_series:
@@ -118,10 +98,7 @@ tests:
         alertname: PrometheusNoAlertmanager
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
-            exp_annotations:
-              summary: Prometheus on monitor1 knows no Alertmanager.
-              description: No alert reaches anybody.
-              runbook_url: docs/alerts/PrometheusNoAlertmanager.md
+            exp_annotations: {values: '<monitor1>'}
   - name: 'PrometheusNoAlertmanager: one is known'
     interval: 1m
     input_series:
@@ -138,10 +115,7 @@ tests:
         alertname: AlertmanagerDown
         exp_alerts:
           - exp_labels: {instance: monitor1, job: alertmanager, severity: critical}
-            exp_annotations:
-              summary: Alertmanager on monitor1 does not answer.
-              description: Alerts fire in Prometheus and reach nobody.
-              runbook_url: docs/alerts/AlertmanagerDown.md
+            exp_annotations: {values: '<monitor1>'}
   - name: 'AlertmanagerDown: it answers'
     interval: 1m
     input_series:
@@ -159,10 +133,7 @@ tests:
         alertname: AlertmanagerConfigReloadFailed
         exp_alerts:
           - exp_labels: {instance: monitor1, job: alertmanager, severity: critical}
-            exp_annotations:
-              summary: Alertmanager on monitor1 runs with an old configuration.
-              description: The last one that it was given is refused. New receivers and routes have no effect.
-              runbook_url: docs/alerts/AlertmanagerConfigReloadFailed.md
+            exp_annotations: {values: '<monitor1>'}
   - name: 'AlertmanagerConfigReloadFailed: it is in effect'
     interval: 1m
     input_series:
@@ -180,10 +151,7 @@ tests:
         alertname: AlertmanagerNotificationsFailing
         exp_alerts:
           - exp_labels: {instance: monitor1, integration: webhook, job: alertmanager, severity: critical}
-            exp_annotations:
-              summary: Alertmanager on monitor1 cannot deliver by webhook.
-              description: Receivers refuse or cannot be reached, 1 times a second.
-              runbook_url: docs/alerts/AlertmanagerNotificationsFailing.md
+            exp_annotations: {values: '<monitor1><webhook><1>'}
   - name: 'AlertmanagerNotificationsFailing: it did, before'
     interval: 1m
     input_series:

@@ -10,16 +10,15 @@ One that no test notices survives, is named, and makes the exit code 1.
 
 import copy
 import re
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
 import yaml
+from run_suites import run_suite
 
 ROOT = Path(__file__).resolve().parents[2]
 TESTS, RULES = ROOT / "tests/alerts", ROOT / "roles/monitoring/files/rules"
-PROMTOOL = ROOT / "lab/.state/bin/promtool"
 OTHER = {">": (">=", "<"), "<": ("<=", ">"), ">=": (">", "<"), "<=": ("<", ">"), "==": ("!=",), "!=": ("==",)}
 CLAUSE = re.compile(r"\b(and|or|unless)\b")
 ENDS = {"max": "min", "min": "max", "sum": "max", "count": "max"}
@@ -74,16 +73,12 @@ def noticed(folder, name, groups, alert=None):
     """Whether a test fails. Of a mistake in an alert only its own cases can tell."""
     rules = folder / f"{name}.yml"
     rules.write_text(yaml.safe_dump({"groups": groups}), encoding="utf-8")
-    for path, suite in tests_of(name):
+    for _path, suite in tests_of(name):
         files = [str(rules) if file.endswith(f"/{name}.yml") else str(TESTS / file) for file in suite["rule_files"]]
         tests = [test for test in suite["tests"] if alert is None or alert in alerts_of(test)]
         if not tests:
             continue
-        test = folder / f"test-{path.name}"
-        test.write_text(
-            yaml.safe_dump({**suite, "rule_files": files, "tests": tests}, sort_keys=False), encoding="utf-8"
-        )
-        if subprocess.run([PROMTOOL, "test", "rules", test], capture_output=True).returncode:
+        if run_suite({**suite, "rule_files": files, "tests": tests}).returncode:
             return True
     return False
 

@@ -16,11 +16,7 @@ tests:
         alertname: NodeDown
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: critical}
-            exp_annotations:
-              summary: The machine of redis1 does not answer.
-              description: >-
-                Prometheus does not reach its node exporter. The machine, its network or the exporter is down.
-              runbook_url: docs/alerts/NodeDown.md
+            exp_annotations: {values: '<redis1>'}
   - name: 'NodeDown: something else on it is down'
     interval: 1m
     input_series:
@@ -38,18 +34,12 @@ tests:
         alertname: NodeRebooted
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: info}
-            exp_annotations:
-              summary: The machine of redis1 was started 0s ago.
-              description: Redis, Sentinel and PostgreSQL start with it. A former primary comes back as a replica.
-              runbook_url: docs/alerts/NodeRebooted.md
+            exp_annotations: {values: '<redis1><0s>'}
       - eval_time: 14m
         alertname: NodeRebooted
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: info}
-            exp_annotations:
-              summary: The machine of redis1 was started 14m 0s ago.
-              description: Redis, Sentinel and PostgreSQL start with it. A former primary comes back as a replica.
-              runbook_url: docs/alerts/NodeRebooted.md
+            exp_annotations: {values: '<redis1><14m 0s>'}
       - {eval_time: 15m, alertname: NodeRebooted, exp_alerts: []}
   - name: 'NodeRebooted: a quarter of an hour ago, and no figure'
     interval: 1m
@@ -85,10 +75,7 @@ tests:
         alertname: NodeDiskLow
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: warning}
-            exp_annotations:
-              summary: "/dev/vda of redis1 has 14% free."
-              description: Snapshots, append-only files, WAL and logs are written to disk.
-              runbook_url: docs/alerts/NodeDiskLow.md
+            exp_annotations: {values: '</dev/vda><redis1><14%>'}
   - name: 'NodeDiskLow: at the limit, read-only, in memory, of size 0'
     interval: 1m
     input_series:
@@ -139,10 +126,7 @@ tests:
         alertname: NodeDiskFull
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: critical}
-            exp_annotations:
-              summary: "/dev/vda of redis1 has only 4% free."
-              description: When it is full, snapshots fail, Redis refuses writes, and PostgreSQL stops.
-              runbook_url: docs/alerts/NodeDiskFull.md
+            exp_annotations: {values: '</dev/vda><redis1><4%>'}
   - name: 'NodeDiskFull: at the limit'
     interval: 1m
     input_series:
@@ -176,10 +160,7 @@ tests:
         alertname: NodeDiskFilling
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: warning}
-            exp_annotations:
-              summary: "/dev/vda of redis1 will be full within a day."
-              description: It shrinks as fast as it did in the last 6 hours. Something grows without an end.
-              runbook_url: docs/alerts/NodeDiskFilling.md
+            exp_annotations: {values: '</dev/vda><redis1>'}
   - name: 'NodeDiskFilling: much is left, or it grows no more'
     interval: 1m
     input_series:
@@ -233,11 +214,7 @@ tests:
         alertname: NodeMemoryLow
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
-            exp_annotations:
-              summary: "The machine of redis1 has 9% of its memory left."
-              description: >-
-                A snapshot may need as much again as Redis uses. Without it the kernel kills the largest process.
-              runbook_url: docs/alerts/NodeMemoryLow.md
+            exp_annotations: {values: '<redis1><9%>'}
   - name: 'NodeMemoryLow: at the limit, and no figure'
     interval: 1m
     input_series:
@@ -258,10 +235,7 @@ tests:
         alertname: NodeOomKill
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: critical}
-            exp_annotations:
-              summary: The kernel of redis1 has killed a process for want of memory.
-              description: The largest one is taken first, and on these machines that is the database or the cache.
-              runbook_url: docs/alerts/NodeOomKill.md
+            exp_annotations: {values: '<redis1>'}
       - {eval_time: 22m, alertname: NodeOomKill, exp_alerts: []}
   - name: 'NodeOomKill: long ago, and a reboot'
     interval: 1m
@@ -282,15 +256,9 @@ tests:
         alertname: NodeClockSkew
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
-            exp_annotations:
-              summary: The clock of redis1 is 110ms off.
-              description: Times to live, certificates and the order of events in the logs depend on it.
-              runbook_url: docs/alerts/NodeClockSkew.md
+            exp_annotations: {values: '<redis1><110ms>'}
           - exp_labels: {instance: redis2, job: node, severity: warning}
-            exp_annotations:
-              summary: The clock of redis2 is 110ms off.
-              description: Times to live, certificates and the order of events in the logs depend on it.
-              runbook_url: docs/alerts/NodeClockSkew.md
+            exp_annotations: {values: '<redis2><110ms>'}
   - name: 'NodeClockSkew: at the limit, ahead and behind'
     interval: 1m
     input_series:
@@ -313,10 +281,7 @@ tests:
         alertname: NodeClockUnsynchronised
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
-            exp_annotations:
-              summary: Nobody sets the clock of redis1.
-              description: No time service has set it for so long that the kernel calls it unsynchronised.
-              runbook_url: docs/alerts/NodeClockUnsynchronised.md
+            exp_annotations: {values: '<redis1>'}
   - name: 'NodeClockUnsynchronised: set, or not set for a short time'
     interval: 1m
     input_series:
@@ -341,15 +306,9 @@ tests:
         alertname: NodeUnitFailed
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, name: cistern-walk.service, severity: warning, state: failed, type: simple}
-            exp_annotations:
-              summary: The unit cistern-walk.service on redis1 has failed.
-              description: systemd has given up on it, or its last run ended with an error.
-              runbook_url: docs/alerts/NodeUnitFailed.md
+            exp_annotations: {values: '<redis1><cistern-walk.service>'}
           - exp_labels: {instance: redis1, job: node, name: "postgresql@17-citus.service", severity: warning, state: failed, type: simple}
-            exp_annotations:
-              summary: The unit postgresql@17-citus.service on redis1 has failed.
-              description: systemd has given up on it, or its last run ended with an error.
-              runbook_url: docs/alerts/NodeUnitFailed.md
+            exp_annotations: {values: '<redis1><postgresql@17-citus.service>'}
   - name: 'NodeUnitFailed: another''s, or one that is well'
     interval: 1m
     input_series:
@@ -371,10 +330,7 @@ tests:
         alertname: NodeCertificateEnds
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, path: /etc/ssl/a.crt, severity: critical}
-            exp_annotations:
-              summary: The certificate /etc/ssl/a.crt on redis1 ends in 13d 23h 40m 0s.
-              description: From then on no client and no other server connects to the server that shows it.
-              runbook_url: docs/alerts/NodeCertificateEnds.md
+            exp_annotations: {values: '<redis1></etc/ssl/a.crt><13d 23h 40m 0s>'}
   - name: 'NodeCertificateEnds: a month is left'
     interval: 1m
     input_series:
@@ -392,10 +348,7 @@ tests:
         alertname: NodeTextfileBroken
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
-            exp_annotations:
-              summary: The node exporter on redis1 cannot read a textfile.
-              description: The figures of the key families come this way, and now they may be missing.
-              runbook_url: docs/alerts/NodeTextfileBroken.md
+            exp_annotations: {values: '<redis1>'}
   - name: 'NodeTextfileBroken: it can, and there is none'
     interval: 1m
     input_series:

@@ -16,12 +16,7 @@ tests:
         alertname: PostgresqlDown
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: critical}
-            exp_annotations:
-              summary: PostgreSQL on worker1 does not answer.
-              description: >-
-                If it is the coordinator, nothing answers; if it is a worker, every query that needs one of its
-                shards fails.
-              runbook_url: docs/alerts/PostgresqlDown.md
+            exp_annotations: {values: '<worker1>'}
   - name: 'PostgresqlDown: it answers, or nobody asks'
     interval: 1m
     input_series:
@@ -43,19 +38,9 @@ tests:
         alertname: PostgresqlExporterBlind
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: warning}
-            exp_annotations:
-              summary: Nothing, or not all, is known of PostgreSQL on worker1.
-              description: >-
-                Prometheus does not reach the exporter, or one of the exporter's queries fails. Other alerts may be
-                silent.
-              runbook_url: docs/alerts/PostgresqlExporterBlind.md
+            exp_annotations: {values: '<worker1>'}
           - exp_labels: {deployment: citus, instance: worker2, job: postgresql, severity: warning}
-            exp_annotations:
-              summary: Nothing, or not all, is known of PostgreSQL on worker2.
-              description: >-
-                Prometheus does not reach the exporter, or one of the exporter's queries fails. Other alerts may be
-                silent.
-              runbook_url: docs/alerts/PostgresqlExporterBlind.md
+            exp_annotations: {values: '<worker2>'}
   - name: 'PostgresqlExporterBlind: PostgreSQL is down and the exporter says so'
     interval: 1m
     input_series:
@@ -80,11 +65,7 @@ tests:
         alertname: PostgresqlConnectionsNearLimit
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, severity: warning}
-            exp_annotations:
-              summary: "PostgreSQL on worker1 has 81% of its connections taken."
-              description: >-
-                At 100% of max_connections new ones are refused. Citus opens several on each worker for one query.
-              runbook_url: docs/alerts/PostgresqlConnectionsNearLimit.md
+            exp_annotations: {values: '<worker1><81%>'}
   - name: 'PostgresqlConnectionsNearLimit: at the limit, and no limit known'
     interval: 1m
     input_series:
@@ -110,10 +91,7 @@ tests:
         alertname: PostgresqlLongTransaction
         exp_alerts:
           - exp_labels: {datname: chat, deployment: citus, instance: worker1, severity: warning}
-            exp_annotations:
-              summary: A transaction in chat on worker1 is 1h 0m 1s old.
-              description: It keeps its locks, and no dead row is removed that it may still see.
-              runbook_url: docs/alerts/PostgresqlLongTransaction.md
+            exp_annotations: {values: '<chat><worker1><1h 0m 1s>'}
   - name: 'PostgresqlLongTransaction: exactly an hour'
     interval: 1m
     input_series:
@@ -134,10 +112,7 @@ tests:
         alertname: PostgresqlSlotKeepsWal
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, severity: warning, slot_name: move}
-            exp_annotations:
-              summary: The slot move on worker1 keeps 5GiB of WAL.
-              description: Who should read it is slow or gone. The disk fills until PostgreSQL stops.
-              runbook_url: docs/alerts/PostgresqlSlotKeepsWal.md
+            exp_annotations: {values: '<worker1><move><5Gi>'}
   - name: 'PostgresqlSlotKeepsWal: at the limit, and no slot'
     interval: 1m
     input_series:
@@ -157,10 +132,7 @@ tests:
         alertname: CitusNodeInactive
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: critical}
-            exp_annotations:
-              summary: The node worker1 of citus is inactive.
-              description: Queries that need its shards fail.
-              runbook_url: docs/alerts/CitusNodeInactive.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusNodeInactive: both are active'
     interval: 1m
     input_series:
@@ -180,10 +152,7 @@ tests:
         alertname: CitusMetadataNotSynced
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: warning}
-            exp_annotations:
-              summary: The node worker1 of citus has old metadata.
-              description: It cannot answer queries of clients, and changes of the schema wait for it.
-              runbook_url: docs/alerts/CitusMetadataNotSynced.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusMetadataNotSynced: synced in time'
     interval: 1m
     input_series:
@@ -205,10 +174,7 @@ tests:
         alertname: CitusNodeInactive
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: critical}
-            exp_annotations:
-              summary: The node worker1 of citus is inactive.
-              description: Queries that need its shards fail.
-              runbook_url: docs/alerts/CitusNodeInactive.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusMetadataNotSynced: one of two servers of a machine'
     interval: 1m
     input_series:
@@ -221,10 +187,7 @@ tests:
         alertname: CitusMetadataNotSynced
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: warning}
-            exp_annotations:
-              summary: The node worker1 of citus has old metadata.
-              description: It cannot answer queries of clients, and changes of the schema wait for it.
-              runbook_url: docs/alerts/CitusMetadataNotSynced.md
+            exp_annotations: {values: '<citus><worker1>'}
   - name: 'CitusUnseen: servers answer, and none tells of nodes'
     interval: 1m
     input_series:
@@ -236,10 +199,7 @@ tests:
         alertname: CitusUnseen
         exp_alerts:
           - exp_labels: {deployment: citus, severity: warning}
-            exp_annotations:
-              summary: Nobody tells which nodes citus has.
-              description: The exporter on the coordinator does not read pg_dist_node, or the coordinator is down.
-              runbook_url: docs/alerts/CitusUnseen.md
+            exp_annotations: {values: '<citus>'}
   - name: 'CitusUnseen: the coordinator tells, or nothing is up'
     interval: 1m
     input_series:

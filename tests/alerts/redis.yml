@@ -18,12 +18,7 @@ tests:
         alertname: RedisInstanceDown
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
-            exp_annotations:
-              summary: Redis on redis1 (cache) does not answer.
-              description: >-
-                The exporter on its machine is refused, or nobody listens. If it was primary, a failover is due or
-                done.
-              runbook_url: docs/alerts/RedisInstanceDown.md
+            exp_annotations: {values: '<cache><redis1>'}
   - name: 'RedisInstanceDown: it answers and refuses a command, or is not asked at all'
     interval: 1m
     input_series:
@@ -49,21 +44,11 @@ tests:
         alertname: RedisExporterBlind
         exp_alerts:
           - exp_labels: {deployment: cache, err: "NOPERM no permissions", instance: redis3, job: redis, severity: warning}
-            exp_annotations:
-              summary: Nothing is known of redis3 (job redis).
-              description: >-
-                The exporter may not look: NOPERM no permissions. Other alerts on this instance are silent.
-              runbook_url: docs/alerts/RedisExporterBlind.md
+            exp_annotations: {values: '<redis3><redis><NOPERM no permissions>'}
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
-            exp_annotations:
-              summary: Nothing is known of redis1 (job redis).
-              description: Prometheus does not reach the exporter. Other alerts on this instance are silent.
-              runbook_url: docs/alerts/RedisExporterBlind.md
+            exp_annotations: {values: '<redis1><redis>'}
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
-            exp_annotations:
-              summary: Nothing is known of redis1 (job sentinel).
-              description: Prometheus does not reach the exporter. Other alerts on this instance are silent.
-              runbook_url: docs/alerts/RedisExporterBlind.md
+            exp_annotations: {values: '<redis1><sentinel>'}
   - name: 'RedisExporterBlind: Redis is down and the exporter says so'
     interval: 1m
     input_series:
@@ -86,10 +71,7 @@ tests:
         alertname: RedisRestarting
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
-            exp_annotations:
-              summary: Redis on redis1 (cache) was restarted 2 times in 30 minutes.
-              description: One restart is a run or a reboot; several are a crash that systemd answers with a start.
-              runbook_url: docs/alerts/RedisRestarting.md
+            exp_annotations: {values: '<cache><redis1><2>'}
       - {eval_time: 50m, alertname: RedisRestarting, exp_alerts: []}
   - name: 'RedisMemoryNearLimit: over the limit, at it, without one, and a cache that evicts'
     interval: 1m
@@ -116,10 +98,7 @@ tests:
         alertname: RedisMemoryNearLimit
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
-            exp_annotations:
-              summary: "Redis on redis1 (cache) uses 91% of maxmemory."
-              description: "Its policy is noeviction. At 100% it refuses every write with OOM."
-              runbook_url: docs/alerts/RedisMemoryNearLimit.md
+            exp_annotations: {values: '<cache><redis1><91%>'}
   - name: 'RedisMemoryNearLimit: at the limit, maxmemory 0, no figure'
     interval: 1m
     input_series:
@@ -162,29 +141,14 @@ tests:
         alertname: RedisCacheFull
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis4, job: redis, severity: info}
-            exp_annotations:
-              summary: "The cache on redis4 (cache) is 99% full."
-              description: >-
-                From 100% on each new key drops an old one. Whether this hurts is told by RedisEvictions and
-                RedisHitRateLow.
-              runbook_url: docs/alerts/RedisCacheFull.md
+            exp_annotations: {values: '<cache><redis4><99%>'}
       - eval_time: 31m
         alertname: RedisCacheFull
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: info}
-            exp_annotations:
-              summary: "The cache on redis1 (cache) is 91% full."
-              description: >-
-                From 100% on each new key drops an old one. Whether this hurts is told by RedisEvictions and
-                RedisHitRateLow.
-              runbook_url: docs/alerts/RedisCacheFull.md
+            exp_annotations: {values: '<cache><redis1><91%>'}
           - exp_labels: {deployment: cache, instance: redis4, job: redis, severity: info}
-            exp_annotations:
-              summary: "The cache on redis4 (cache) is 99% full."
-              description: >-
-                From 100% on each new key drops an old one. Whether this hurts is told by RedisEvictions and
-                RedisHitRateLow.
-              runbook_url: docs/alerts/RedisCacheFull.md
+            exp_annotations: {values: '<cache><redis4><99%>'}
   - name: 'RedisCacheFull: at the limit, maxmemory 0, noeviction'
     interval: 1m
     input_series:
@@ -213,10 +177,7 @@ tests:
         alertname: RedisEvictions
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
-            exp_annotations:
-              summary: Redis on redis1 (cache) drops 101 keys a second.
-              description: It is at maxmemory, and keys go before their time.
-              runbook_url: docs/alerts/RedisEvictions.md
+            exp_annotations: {values: '<cache><redis1><101>'}
   - name: 'RedisEvictions: as many as allowed, none, a restart'
     interval: 1m
     input_series:
@@ -240,10 +201,7 @@ tests:
         alertname: RedisHitRateLow
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
-            exp_annotations:
-              summary: "Only 75% of the lookups in cache find their key."
-              description: Each of the others goes to the database behind the cache.
-              runbook_url: docs/alerts/RedisHitRateLow.md
+            exp_annotations: {values: '<cache><75%>'}
   - name: 'RedisHitRateLow: exactly the limit, too little traffic, no traffic'
     interval: 1m
     input_series:
@@ -266,10 +224,7 @@ tests:
         alertname: RedisRejectedConnections
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
-            exp_annotations:
-              summary: Redis on redis1 (cache) has turned clients away.
-              description: About 2 connections in 5 minutes were refused, since maxclients was reached.
-              runbook_url: docs/alerts/RedisRejectedConnections.md
+            exp_annotations: {values: '<cache><redis1><2>'}
       - {eval_time: 17m, alertname: RedisRejectedConnections, exp_alerts: []}
   - name: 'RedisRejectedConnections: it happened before, or the server was restarted'
     interval: 1m
@@ -294,10 +249,7 @@ tests:
         alertname: RedisConnectionsNearLimit
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, severity: warning}
-            exp_annotations:
-              summary: "Redis on redis1 (cache) has 81% of its connections taken."
-              description: "At 100% of maxclients new clients are turned away."
-              runbook_url: docs/alerts/RedisConnectionsNearLimit.md
+            exp_annotations: {values: '<cache><redis1><81%>'}
   - name: 'RedisConnectionsNearLimit: at the limit, and no limit known'
     interval: 1m
     input_series:
@@ -321,11 +273,7 @@ tests:
         alertname: RedisLatencyHigh
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, severity: warning}
-            exp_annotations:
-              summary: A command takes 2ms on redis1 (cache).
-              description: >-
-                This is the mean in the server alone. Redis runs one command at a time, so that all clients wait.
-              runbook_url: docs/alerts/RedisLatencyHigh.md
+            exp_annotations: {values: '<cache><redis1><2ms>'}
   - name: 'RedisLatencyHigh: at the limit, just below it, and no command at all'
     interval: 1m
     input_series:
@@ -349,10 +297,7 @@ tests:
         alertname: RedisSlowCommands
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
-            exp_annotations:
-              summary: Redis on redis1 (cache) has 70 slow commands in 10 minutes.
-              description: Each took longer than slowlog-log-slower-than, and held up every client meanwhile.
-              runbook_url: docs/alerts/RedisSlowCommands.md
+            exp_annotations: {values: '<cache><redis1><70>'}
   - name: 'RedisSlowCommands: as many as allowed, and a restart'
     interval: 1m
     input_series:
@@ -371,11 +316,7 @@ tests:
         alertname: RedisSnapshotFailed
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
-            exp_annotations:
-              summary: The last snapshot of redis1 (cache) failed.
-              description: >-
-                With stop-writes-on-bgsave-error, which is the default, Redis refuses writes until one succeeds.
-              runbook_url: docs/alerts/RedisSnapshotFailed.md
+            exp_annotations: {values: '<cache><redis1>'}
   - name: 'RedisSnapshotFailed: the next one succeeded in time'
     interval: 1m
     input_series:
@@ -404,10 +345,7 @@ tests:
         alertname: RedisSnapshotOld
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
-            exp_annotations:
-              summary: The last snapshot of redis1 (cache) is 1d 0h 16m 0s old.
-              description: Keys have changed since, and its save points should have made one.
-              runbook_url: docs/alerts/RedisSnapshotOld.md
+            exp_annotations: {values: '<cache><redis1><1d 0h 16m 0s>'}
   - name: 'RedisSnapshotOld: nothing to save, no save points, exactly a day'
     interval: 1m
     input_series:
@@ -440,15 +378,9 @@ tests:
         alertname: RedisAofFailing
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
-            exp_annotations:
-              summary: The append-only file of redis1 (cache) cannot be written.
-              description: A write or the last rewrite failed. Where writes fail, Redis refuses those of the clients.
-              runbook_url: docs/alerts/RedisAofFailing.md
+            exp_annotations: {values: '<cache><redis1>'}
           - exp_labels: {deployment: cache, instance: redis2, job: redis, severity: critical}
-            exp_annotations:
-              summary: The append-only file of redis2 (cache) cannot be written.
-              description: A write or the last rewrite failed. Where writes fail, Redis refuses those of the clients.
-              runbook_url: docs/alerts/RedisAofFailing.md
+            exp_annotations: {values: '<cache><redis2>'}
   - name: 'RedisAofFailing: all is well, or there is no such file'
     interval: 1m
     input_series:
@@ -473,18 +405,12 @@ tests:
         alertname: RedisHoles
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
-            exp_annotations:
-              summary: "The Redis of the machine of a has known holes: 2."
-              description: An upgrade closes them, once the servers have restarted for it.
-              runbook_url: docs/alerts/RedisHoles.md
+            exp_annotations: {values: '<a><2>'}
       - eval_time: 25m
         alertname: RedisHoles
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
-            exp_annotations:
-              summary: "The Redis of the machine of a has known holes: 1."
-              description: An upgrade closes them, once the servers have restarted for it.
-              runbook_url: docs/alerts/RedisHoles.md
+            exp_annotations: {values: '<a><1>'}
   - name: 'recorded: what a walk asks for is no lookup that hits'
     interval: 1m
     input_series:

@@ -38,10 +38,7 @@ tests:
         alertname: MonitoringThresholdsMissing
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations:
-              summary: Only 25 of 26 thresholds are there.
-              description: Alerts that compare with a missing one never fire.
-              runbook_url: docs/alerts/MonitoringThresholdsMissing.md
+            exp_annotations: {values: '<25>'}
   - name: 'MonitoringThresholdsMissing: all of them'
     interval: 1m
     alert_rule_test:
@@ -50,10 +47,7 @@ tests:
         alertname: MonitoringThresholdsMissing
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations:
-              summary: Only 0 of 26 thresholds are there.
-              description: Alerts that compare with a missing one never fire.
-              runbook_url: docs/alerts/MonitoringThresholdsMissing.md
+            exp_annotations: {values: '<0>'}
   - name: 'MonitoringThresholdsMissing: none'
     interval: 1m
     input_series:
