@@ -6,6 +6,7 @@ from pathlib import Path
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
 from deep_merge import deep_merge
+from messages import Message
 
 ROOT = Path(__file__).resolve().parents[2]
 HOSTS = ("redis1", "redis2", "redis3")
@@ -193,6 +194,24 @@ def judged(part, usual=usual):
     found = doctor_judgement.judge(want, evidence)
     assert (want, evidence) == untouched
     return found, evidence
+
+
+def assert_finding(finding, message=(), evidence=(), evidence_count=None, **fields):
+    """Check a finding independently of its wording.
+
+    `message` lists its values in order. Each item of `evidence` is a value, or an ordered list of values, in one
+    evidence entry; the items follow the order of the entries. `fields` (host, severity, fix) must be equal.
+    """
+    assert {name: getattr(finding, name) for name in fields} == fields
+    assert Message("DOCTOR_FINDING", list(message)) == f"[DOCTOR_FINDING] {finding.message}"
+    entries = (
+        f"[DOCTOR_FINDING] {label}: {' '.join(value) if isinstance(value, list) else value}"
+        for label, value in finding.evidence.items()
+    )
+    for values in evidence:
+        # The search consumes the generator, which enforces the order.
+        assert Message("DOCTOR_FINDING", values) in entries, f"{values} is not in {finding.evidence}"
+    assert evidence_count in (None, len(finding.evidence)), finding.evidence
 
 
 def of_redis(**info):

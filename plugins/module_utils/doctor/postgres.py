@@ -27,7 +27,7 @@ def observe(url):
     try:
         endpoint = (parts.hostname or "", parts.port or 5432)
     except ValueError:
-        return {"endpoint": "", "connects": False, "why": "DATABASE_URL has no address"}
+        return {"endpoint": "", "connects": False, "why": "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL has no address"}
     found = {"endpoint": f"{endpoint[0]} {endpoint[1]}", "connects": False, "tls": "", "ends": None, "login": ""}
     try:
         begun = time.monotonic()
@@ -50,7 +50,7 @@ def _secured(plain, host, options):
     """Return the connection under TLS, its server verified as the URL asks for."""
     plain.sendall(SSL_REQUEST)
     if plain.recv(1) != b"S":
-        raise Refused("the server takes no TLS")
+        raise Refused("[DOCTOR_DATABASE_NO_TLS] the server takes no TLS")
     mode = options.get("sslmode", "prefer")
     # as libpq: Python's default would trust the CAs of the machine too, and from 3.13 on refuse some others
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -88,7 +88,9 @@ def _login(stream, parts):
         elif code == 11:
             _send(stream, exchange.final(body[4:].decode()))
         elif code not in (None, 0, 12):
-            raise Refused("the server asks for another way to log in than SCRAM-SHA-256")
+            raise Refused(
+                "[DOCTOR_DATABASE_AUTH_UNSUPPORTED] the server asks for another way to log in than SCRAM-SHA-256"
+            )
 
 
 def _message(stream):
@@ -129,7 +131,7 @@ class _Scram:
     def final(self, challenge):
         challenge_parts = dict(part.split("=", 1) for part in challenge.split(","))
         if not challenge_parts["r"].startswith(self._bare.split("r=", 1)[1]):
-            raise Refused("the server answers another login")
+            raise Refused("[DOCTOR_DATABASE_NONCE_MISMATCH] the server answers another login")
         salted = hashlib.pbkdf2_hmac(
             "sha256", self._password, base64.b64decode(challenge_parts["s"]), int(challenge_parts["i"])
         )

@@ -1,140 +1,100 @@
-"""The programs of a machine as users of its servers: made on it, with these rights alone."""
+"""The exporter's ACL user on Redis and Sentinel: its permissions, persistence and repair."""
 
-import instances
 import pytest
 import redis
+from local_deployment import Deployment
+from messages import Message
+from waiting import wait_for
 
-NAME = "cistern-exporter"
-PATH = f"/etc/cistern/{NAME}.password"
-
-
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """Each test here ends with a run of its own."""
-
-
-@pytest.fixture
-def one(everyone):
-    """A replica: a primary that restarts on a busy machine may be one no more."""
-    [primary] = instances.primaries(everyone)
-    return next(each for each in everyone.values() if each is not primary)
-
-
-def servers(instance):
-    """Return the server and the Sentinel of a machine, as their administrators see them."""
-    return {"redis": instance.direct(), "sentinel": instance.sentinel()}
+USER = "cistern-exporter"
+PASSWORD_FILE = f"/etc/cistern/{USER}.password"
+DENIED_ON_REDIS = (
+    *("GET a", "SET a b", "KEYS *", "SCAN 0", "EVAL return 0", "FLUSHALL", "SUBSCRIBE a", "MONITOR"),
+    *("CONFIG GET requirepass", "CONFIG SET maxmemory 1mb", "ACL LIST", f"ACL SETUSER {USER} +@all"),
+    *("SHUTDOWN", "REPLICAOF NO ONE", "SLOWLOG RESET", "CLIENT LIST"),
+)
+DENIED_ON_SENTINEL = (
+    *("SENTINEL FAILOVER cache", "SENTINEL SET cache quorum 1", "SENTINEL REMOVE cache", "SENTINEL RESET *"),
+    *("SENTINEL MONITOR other 127.0.0.1 6379 1", "SENTINEL CONFIG GET *", "ACL LIST", "SHUTDOWN"),
+)
 
 
-def login(instance, port="redis_port", name=NAME):
-    client = redis.Redis(
-        host=instance.address,
-        port=instance.vars[port],
-        username=name,
-        password=instance.run(f"cat {PATH}").strip(),
-        decode_responses=True,
-    )
-    assert client.ping()
-    return client
+@pytest.fixture(scope="module")
+def deployment(module_network):
+    groups = {"redis": ["cache1", "cache2", "cache3"], "monitoring": ["prometheus1"]}
+    # A slow test machine must not cause a failover.
+    settings = {"down-after-milliseconds": 60000}
+    return Deployment(
+        module_network, 3, redis_mode="sentinel", redis_sentinel_config=settings, groups=groups
+    ).converge()
 
 
-def users(client):
-    return {entry.split()[1]: entry.split()[2:] for entry in client.execute_command("ACL", "LIST")}
+@pytest.fixture(params=["instances", "sentinels"])
+def server(deployment, request):
+    """A replica or the Sentinel on its host."""
+    return getattr(deployment, request.param)[1]
 
 
-def test_it_may_ask_and_nothing_else(everyone):
-    for instance in everyone.values():
-        client = login(instance)
-        assert client.info()["redis_version"]
-        client.slowlog_len()
-        for words in (
-            ["GET", "a"],
-            ["SET", "a", "b"],
-            ["KEYS", "*"],
-            ["SCAN", "0"],
-            ["EVAL", "return 1", "0"],
-            ["CONFIG", "GET", "requirepass"],
-            ["CONFIG", "SET", "maxmemory", "1mb"],
-            ["ACL", "LIST"],
-            ["ACL", "SETUSER", NAME, "+@all"],
-            ["FLUSHALL"],
-            ["SHUTDOWN"],
-            ["REPLICAOF", "NO", "ONE"],
-            ["MONITOR"],
-            ["SLOWLOG", "RESET"],
-            ["CLIENT", "LIST"],
-            ["SUBSCRIBE", "a"],
-        ):
-            with pytest.raises(redis.ResponseError, match=r"(?i)no permissions"):
-                client.execute_command(*words)
+def log_in(server):
+    return server.client(username=USER, password=server.host.path(PASSWORD_FILE).read_text().strip())
 
 
-def test_it_may_ask_the_sentinel_and_nothing_else(everyone):
-    for instance in everyone.values():
-        client = login(instance, "redis_sentinel_port")
-        assert client.execute_command("SENTINEL", "MASTERS")
-        for words in (
-            ["SENTINEL", "FAILOVER", "cache"],
-            ["SENTINEL", "SET", "cache", "quorum", "1"],
-            ["SENTINEL", "REMOVE", "cache"],
-            ["SENTINEL", "MONITOR", "other", "127.0.0.1", "6379", "1"],
-            ["SENTINEL", "CONFIG", "GET", "*"],
-            ["SENTINEL", "RESET", "*"],
-            ["ACL", "LIST"],
-            ["SHUTDOWN"],
-        ):
-            with pytest.raises(redis.ResponseError, match=r"(?i)no permissions"):
-                client.execute_command(*words)
+def rewrite_config(server):
+    server.call("SENTINEL FLUSHCONFIG" if server.kind == "sentinel" else "CONFIG REWRITE")
 
 
-def test_the_password_is_roots_and_of_each_machine(everyone):
-    found = set()
-    for instance in everyone.values():
-        assert instance.run(f"stat --format '%U:%G %a' {PATH}") == "root:root 600"
-        found.add(instance.run(f"cat {PATH}"))
-        reads = instance.host.run(f"runuser -u nobody -- cat {PATH}; runuser -u redis -- cat {PATH}")
-        assert reads.stdout == "" and reads.stderr.count("Permission denied") == 2
-    assert len(found) == len(everyone) and all(len(text) == 64 for text in found)
+def assert_denied(client, commands):
+    for command in commands:
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            client.execute_command(*command.split())
 
 
-def test_a_rewrite_and_a_restart_keep_it(playbook, one):
-    one.redis().execute_command("CONFIG", "REWRITE")
-    one.sentinel(seconds=60).execute_command("SENTINEL", "FLUSHCONFIG")
-    assert f"user {NAME} " in one.run(f"cat {one.conf}")
-    one.run(f"systemctl restart {one.unit} redis-sentinel.service")
-    login(one)
-    login(one, "redis_sentinel_port")
-    assert playbook.run(name="redis").changed == 0
+def test_can_only_read_redis_statistics(deployment):
+    for client in map(log_in, deployment.instances):
+        assert client.ping() and client.info()["redis_version"] and client.slowlog_len() >= 0
+        assert_denied(client, DENIED_ON_REDIS)
 
 
-def test_what_somebody_changed_is_put_right(playbook, one):
-    for client in servers(one).values():
-        client.execute_command("ACL", "SETUSER", NAME, "+@all", "~*", ">another")
-        client.execute_command("ACL", "SETUSER", "operator", "on", ">theirs", "+ping")
-        client.execute_command("ACL", "SETUSER", "cistern-former", "on", ">x", "+ping")
-    one.redis().execute_command("CONFIG", "REWRITE")
-    one.sentinel(seconds=60).execute_command("SENTINEL", "FLUSHCONFIG")
-    one.run(f"chmod 644 {PATH}; chown redis {PATH}")
-    run = playbook.run(name="redis")
-    assert one.run(f"stat --format '%U:%G %a' {PATH}") == "root:root 600"
-    for step in (f"set the user {NAME} while running", "remove the user cistern-former"):
-        assert run.steps(one.name).count(step) == 2
-    for client in servers(one).values():
-        assert "+@all" not in users(client)[NAME] and users(client)["operator"][0] == "on"
-    assert "cistern-former" not in one.run(f"cat {one.conf} /etc/redis/sentinel.conf")
+def test_can_only_read_sentinel_state(deployment):
+    for client in map(log_in, deployment.sentinels):
+        assert client.ping() and client.execute_command("SENTINEL", "MASTERS")
+        assert_denied(client, DENIED_ON_SENTINEL)
+
+
+def test_survives_config_rewrite_and_restart(server):
+    rewrite_config(server)
+    assert f"user {USER} " in server.config_file.read_text()
+    server.service.restart()
+    wait_for(lambda: log_in(server).ping(), 60)
+    assert not server.configure()["changed"]
+
+
+def test_reverts_manual_changes_and_keeps_unmanaged_users(server):
+    server.call("ACL", "SETUSER", USER, "+@all", "~*", ">another")
+    server.call("ACL", "SETUSER", "operator", "on", ">theirs", "+ping")
+    server.call("ACL", "SETUSER", "cistern-obsolete", "on", ">x", "+ping")
+    rewrite_config(server)
+    server.host.path(PASSWORD_FILE).chmod(0o644)
+
+    steps = server.configure()["steps"]
+
+    assert steps.count(Message("ACL_SET_USER", USER)) == 1
+    assert steps.count(Message("ACL_REMOVE_USER", "cistern-obsolete")) == 1
+    assert server.host.path(PASSWORD_FILE).stat().st_mode & 0o777 == 0o600
+    users = {name: rules for _user, name, *rules in map(str.split, server.call("ACL", "LIST"))}
+    assert "+@all" not in users[USER] and users["operator"][0] == "on"
+    assert "cistern-obsolete" not in server.config_file.read_text()
     with pytest.raises(redis.AuthenticationError):
-        redis.Redis(host=one.address, username=NAME, password="another").ping()
-    assert playbook.run(name="redis").changed == 0
-    for client in servers(one).values():
-        assert client.execute_command("ACL", "DELUSER", "operator")
-    one.redis().execute_command("CONFIG", "REWRITE")
-    one.sentinel(seconds=60).execute_command("SENTINEL", "FLUSHCONFIG")
+        server.client(username=USER, password="another").ping()
+    assert not server.configure()["changed"]
 
 
-def test_a_check_run_makes_no_password(playbook, one):
-    one.run(f"mv {PATH} {PATH}.aside")
+def test_check_mode_does_not_create_password(deployment):
+    replica = deployment.instances[1]
+    path = replica.host.path(PASSWORD_FILE)
+    saved = path.rename(path.with_suffix(".saved"))
     try:
-        run = playbook.check(name="redis")
-        assert f"make the password of the user {NAME}" in run.steps(one.name)
-        assert one.host.run(f"test -e {PATH}").failed
+        assert Message("ACL_GENERATE_PASSWORD", USER) in replica.configure(check=True)["steps"]
+        assert not path.exists()
     finally:
-        one.run(f"mv {PATH}.aside {PATH}")
+        saved.rename(path)

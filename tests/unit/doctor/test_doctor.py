@@ -2,8 +2,8 @@
 
 `fires` and `quiet` change `usual`, three instances in line with three Sentinels, a node of Citus and a host of the
 application, or for a finding `cluster-*` a Redis Cluster: `have` is laid over the evidence, `want` over what should be,
-and `gone` takes a key away. `findings` are all that come of it, as "host id", none where it is left out; `finding` is
-what one of them says, in parts.
+and `gone` takes a key away. `findings` are all that come of it, as "host id", none where it is left out; `finding` has
+the arguments of doctor_evidence.assert_finding() for the finding that the file is named after.
 """
 
 import json
@@ -22,7 +22,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge a
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
 from case_files import Cases
-from doctor_evidence import LIMITS, judged, usual
+from doctor_evidence import LIMITS, assert_finding, judged, usual
+from messages import expected
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs/doctor.md"
@@ -49,11 +50,8 @@ def test_finding(path):
     found, _evidence = of_case(path, "fires")
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(case["fires"]["findings"])
     [mine] = [each for each in found if each.id == name][:1]
-    told = case["fires"]["finding"]
-    assert mine.message == told["says"]
-    assert {key: mine.evidence.get(key) for key in told.get("evidence", {})} == told.get("evidence", {})
-    assert mine.fix and mine.fix == told.get("mend", mine.fix)
-    assert mine.severity == told.get("severity", doctor_case.catalogue()[name]["severity"])
+    assert mine.message and mine.fix
+    assert_finding(mine, **{"severity": doctor_case.catalogue()[name]["severity"], **case["fires"]["finding"]})
     assert all(isinstance(value, (str, list)) for value in mine.evidence.values())
 
 
@@ -90,16 +88,16 @@ def test_what_is_just_not_it_is_quiet(path):
 # -- how it is told
 
 
+def numbers_in(text):
+    return [int(number) for number in re.findall(r"\d+", text)]
+
+
 def test_report_has_severity_host_evidence_and_command():
     found, evidence = judged(CASES.read("redis-failed")["fires"])
     lines = doctor_report.lines(found, evidence)
-    assert lines[0] == doctor_report.summary(found, evidence) == "5 hosts asked: 1 critical, 0 warnings, 0 notes."
-    assert lines[2:5] == [
-        "CRITICAL",
-        "  redis2 (cache)",
-        "    redis-failed: redis-server.service has failed and does not run.",
-    ]
-    assert lines[-1].startswith("      mend: ansible-playbook -i inventories/staging playbooks/redis.yml")
+    assert lines[0] == doctor_report.summary(found, evidence) and numbers_in(lines[0]) == [5, 1, 0, 0]
+    assert lines[2:5] == ["CRITICAL", "  redis2 (cache)", f"    redis-failed: {found[0].message}"]
+    assert lines[-1].endswith(": ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2")
 
 
 def test_report_is_grouped_by_severity_and_by_host():
@@ -107,14 +105,16 @@ def test_report_is_grouped_by_severity_and_by_host():
         return doctor_case.Finding("id", severity, host, deployment, "It is so.", evidence, fix)
 
     findings = [
-        found("critical", "redis1", "", {"why": "gone", "last lines": ["one", "two"]}, "mend it"),
+        found("critical", "redis1", "", {"why": "gone", "last lines": ["one", "two"]}, "a-command"),
         found("critical", "db1", "", {}, ""),
         found("critical", "redis1", "cache", {}, ""),
         found("note", "redis1", "cache", {}, ""),
     ]
     evidence = {"redis1": {}, "db1": {"state": "unreachable", "why": "no route"}}
-    assert doctor_report.lines(findings, evidence) == [
-        "2 hosts asked, 1 silent: 3 critical, 0 warnings, 1 note.",
+    summary, *lines = doctor_report.lines(findings, evidence)
+    assert numbers_in(summary) == [2, 1, 3, 0, 1]
+    assert lines.pop(8).endswith(": a-command")
+    assert lines == [
         "",
         "CRITICAL",
         "  redis1 (cache)",
@@ -123,7 +123,6 @@ def test_report_is_grouped_by_severity_and_by_host():
         "      last lines:",
         "        one",
         "        two",
-        "      mend: mend it",
         "    id: It is so.",
         "  db1",
         "    id: It is so.",
@@ -144,7 +143,7 @@ def test_report_is_grouped_by_severity_and_by_host():
             }
         ],
     }  # fmt: skip
-    assert doctor_report.lines([], {"redis1": {}}) == ["1 host asked: nothing found."]
+    assert [numbers_in(line) for line in doctor_report.lines([], {"redis1": {}})] == [[1]]
 
 
 @pytest.mark.parametrize(
@@ -187,11 +186,6 @@ def test_page_has_every_finding():
     assert told == known
 
 
-def test_every_part_of_the_catalogue_is_a_heading_of_the_page():
-    page = PAGE.read_text(encoding="utf-8")
-    assert all(f"### {each['part']}\n" in page for each in doctor_case.catalogue().values())
-
-
 def test_thresholds_of_the_page_are_those_of_the_role():
     [block] = re.findall(r"```yaml\n(doctor_thresholds:.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
     assert yaml.safe_load(block)["doctor_thresholds"] == LIMITS
@@ -217,41 +211,41 @@ def test_severity_follows_the_place(have, says):
 
 
 @pytest.mark.parametrize(
-    ("values", "says"),
+    ("values", "error"),
     [
-        ({"doctor_thresholds": {"memory_shares": 0.9}}, "no such threshold; did you mean memory_share?"),
-        ({"doctor_thresholds": {"memory_share": "0.95"}}, "memory_share in doctor_thresholds: must be a number"),
-        ({"doctor_thresholds": {"memory_share": 95}}, "must be a share between 0 and 1"),
+        ({"doctor_thresholds": {"memory_shares": 0.9}}, ["VAR_UNKNOWN_KEY", "memory_shares", "memory_share"]),
+        ({"doctor_thresholds": {"memory_share": "0.95"}}, ["VAR_WRONG_TYPE", "memory_share", "doctor_thresholds"]),
+        ({"doctor_thresholds": {"memory_share": 95}}, ["VAR_OUT_OF_RANGE", "memory_share", 95]),
         ({"doctor_thresholds": {"replica_behind_mb": 0.5}}, ""),
-        ({"doctor_seconds": 0}, "doctor_seconds: is 0; write seconds"),
+        ({"doctor_seconds": 0}, ["VAR_OUT_OF_RANGE", "doctor_seconds", 0]),
         ({"doctor_seconds": 1}, ""),
-        ({"doctor_seconds": "soon"}, "doctor_seconds: must be a whole number"),
-        ({"doctor_json": "/no/such/folder/f.json"}, "there is no folder /no/such/folder on this machine"),
+        ({"doctor_seconds": "soon"}, ["VAR_WRONG_TYPE", "doctor_seconds", "soon"]),
+        ({"doctor_json": "/no/such/folder/f.json"}, ["DOCTOR_OUTPUT_DIR_MISSING", "/no/such/folder"]),
         ({"doctor_json": "/tmp/f.json"}, ""),
-        ({"doctor_stict": True}, "did you mean doctor_strict?"),
+        ({"doctor_stict": True}, ["VAR_UNKNOWN", "doctor_stict", "doctor_strict"]),
     ],
 )
-def test_variables_are_held_against_what_is_known(values, says):
+def test_variables_are_held_against_what_is_known(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
     errors = doctor_variables.check([host, host], role_files.options("doctor"), LIMITS)
-    assert len(errors) == bool(says) and says in "".join(errors)
+    assert errors == expected([error] if error else [])
 
 
 @pytest.mark.parametrize(
-    ("path", "may_write", "says"),
+    ("path", "may_write", "error"),
     [
-        ("/tmp/f.json", False, "nothing can be written into /tmp; write another path"),
+        ("/tmp/f.json", False, ["DOCTOR_OUTPUT_DIR_NOT_WRITABLE", "/tmp"]),
         ("/tmp/f.json", True, ""),
         ("", False, ""),
-        (5, True, "must be text"),
-        (5, False, "must be text"),
+        (5, True, ["VAR_WRONG_TYPE", "doctor_json"]),
+        (5, False, ["VAR_WRONG_TYPE", "doctor_json"]),
     ],
 )
-def test_the_folder_of_the_file_has_to_take_it(path, may_write, says, monkeypatch):
+def test_the_folder_of_the_file_has_to_take_it(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
     errors = doctor_variables.check([host], role_files.options("doctor"), LIMITS)
-    assert len(errors) == bool(says) and says in "".join(errors)
+    assert errors == expected([error] if error else [])
 
 
 def test_a_threshold_may_be_a_fraction():

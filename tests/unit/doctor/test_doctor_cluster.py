@@ -3,7 +3,8 @@
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
 from doctor_cluster import HOSTS, PORTS, endpoint, usual
-from doctor_evidence import STOPPED, judged
+from doctor_evidence import STOPPED, assert_finding, judged
+from messages import Message
 
 STRANGER = {
     "endpoint": "192.0.2.99 6379", "flags": ["master"], "of": "", "epoch": 4, "linked": True, "slots": [],
@@ -36,9 +37,9 @@ def found(have, want=None):
 def test_a_shard_that_is_down_is_what_clients_lack():
     seen = found(stopped("feed2", "feed4"))
     assert set(seen) == {"feed2 redis-stopped", "feed4 redis-stopped", "feed1 cluster-slots-unserved"}
-    told = seen["feed1 cluster-slots-unserved"]
-    assert told.message == "Nobody serves 5462 slots (5461-10922) of feed."
-    assert told.evidence == {"were served by": "feed2", "the other slots": "are served"}
+    finding = seen["feed1 cluster-slots-unserved"]
+    assert_finding(finding, message=[5462, "5461-10922", "feed"], evidence=["feed2"], evidence_count=2)
+    assert "cluster-require-full-coverage" not in str(finding.evidence)
 
 
 def test_where_all_slots_have_to_be_there_the_others_are_refused_too():
@@ -47,7 +48,7 @@ def test_where_all_slots_have_to_be_there_the_others_are_refused_too():
         have[host]["redis"]["node"]["ok"] = False
         have[host]["redis"]["config"] = {"cluster-require-full-coverage": "yes"}
     seen = found(have)
-    assert "refused too" in seen["feed1 cluster-slots-unserved"].evidence["the other slots"]
+    assert_finding(seen["feed1 cluster-slots-unserved"], evidence=["cluster-require-full-coverage"])
     assert not [name for name in seen if name.endswith("cluster-down")]
 
 
@@ -64,8 +65,8 @@ def test_one_that_is_cut_off_says_more_of_itself_than_of_the_others():
 
 
 def test_two_servers_with_one_nodes_conf_are_told():
-    told = found(node("feed5", id="id-feed4"))["feed4 cluster-foreign"]
-    assert "feed4 and feed5 have the same node id" in told.message
+    finding = found(node("feed5", id="id-feed4"))["feed4 cluster-foreign"]
+    assert finding.message == Message("CLUSTER_DUPLICATE_NODE_ID", "feed4", "feed5")
 
 
 @pytest.mark.parametrize(("address", "known"), [("feed6.example.com", True), ("192.0.2.23", False)])

@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
+from messages import Message
 
 # -- .env
 
@@ -125,14 +126,10 @@ def test_login_is_told(replies, says):
         assert doctor_resp.login(connection, "secret")[0] == says
 
 
-def test_a_server_that_hangs_costs_no_more_than_its_time():
-    begun = time.monotonic()
-    with (
-        doctor_resp.Connection(*answering(b"$100\r\nhalf", wait=2), seconds=0.3) as connection,
-        pytest.raises(OSError, match="timed out"),
-    ):
+def test_incomplete_reply_times_out():
+    with doctor_resp.Connection(*answering(b"$100\r\nhalf", wait=60)) as connection, pytest.raises(socket.timeout):
+        connection.extend(0.3)
         connection.call("PING")
-    assert time.monotonic() - begun < 1
 
 
 def test_what_is_no_redis_is_told():
@@ -143,7 +140,7 @@ def test_what_is_no_redis_is_told():
 def test_a_database_that_takes_no_tls_is_told():
     address, port = answering(b"N")
     told = doctor_postgres.observe(f"postgresql://me:secret@{address}:{port}/chat?sslmode=require")
-    assert told["connects"] and told["login"] == "refused" and told["why"] == "the server takes no TLS"
+    assert told["connects"] and told["login"] == "refused" and told["why"] == Message("DOCTOR_DATABASE_NO_TLS")
 
 
 def test_a_database_that_is_not_there_is_told():

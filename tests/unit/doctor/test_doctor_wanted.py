@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
 from deep_merge import deep_merge
-from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, judged, usual
+from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, assert_finding, judged, usual
 
 REPLICA = {
     "role": "slave", "master_host": "192.0.2.12", "master_port": 6379, "master_link_status": "up", "slave0": "gone",
@@ -141,10 +141,9 @@ def test_every_folder_of_a_machine_is_judged_and_each_once():
     for host, folders in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
         evidence[host]["machine"]["disks"] = {folder: {**DISK, "free": 0} for folder in folders}
     found = [each for each in doctor_judgement.judge(want, evidence) if each.id == "disk-full"]
-    assert [(each.host, each.evidence["folder"]) for each in found] == [
-        ("redis1", "/srv"),
-        ("db1", "/var/lib/postgresql"),
-    ]
+    assert len(found) == 2
+    assert_finding(found[0], host="redis1", evidence=["/srv"])
+    assert_finding(found[1], host="db1", evidence=["/var/lib/postgresql"])
 
 
 @pytest.mark.parametrize(

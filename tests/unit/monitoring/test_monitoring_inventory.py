@@ -1,7 +1,7 @@
 """What an inventory says of monitoring: what is wrong with it, what each machine runs, and who is asked where.
 
 Each file of cases/monitoring/inventory is one case: `all` are variables of every host, `hosts` what differs from the
-usual four; `errors` are parts of the errors, in order.
+usual four; `errors` are the expected codes and values, in order.
 """
 
 import json
@@ -23,6 +23,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inv
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, reachable
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import Message, expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
@@ -52,9 +53,7 @@ def hosts(case):
 def test_check(path):
     case = CASES.read(path)
     errors = monitoring_inventory.check(hosts(case), OPTIONS, THRESHOLDS)
-    assert len(errors) == len(case["errors"]), errors
-    for error, part in zip(errors, case["errors"], strict=True):
-        assert part in error
+    assert errors == expected(case["errors"])
     for word in case.get("hidden", []):
         assert word not in " ".join(errors)
 
@@ -64,13 +63,13 @@ def test_there_are_cases():
 
 
 @pytest.mark.parametrize(
-    ("number", "whom"), [(1, " [redis1]"), (2, ""), (4, "")], ids=["one host", "both of two", "all of several"]
+    ("number", "named"), [(1, ["redis1"]), (2, []), (4, [])], ids=["one host", "both of two", "all of several"]
 )
-def test_an_error_of_all_hosts_names_none(number, whom):
+def test_an_error_of_all_hosts_names_none(number, named):
     all_hosts = hosts({"all": {"monitoring_bind": "localhost"}})[:number]
-    assert monitoring_inventory.check(all_hosts, OPTIONS, THRESHOLDS) == [
-        f"monitoring_bind: must be an address, not 'localhost'{whom}"
-    ]
+    [error] = monitoring_inventory.check(all_hosts, OPTIONS, THRESHOLDS)
+    assert error == Message("VAR_INVALID_ADDRESS", "monitoring_bind", "localhost")
+    assert [name for name in USUAL if name in error] == named
 
 
 def test_targets_name_the_inventory_hosts():
@@ -108,9 +107,7 @@ def test_who_watches_acts_for_its_machine():
     for playing, acts in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
         found = monitoring_inventory.runs(both, OPTIONS, playing)
         assert [name for name, each in found.items() if each["is_owner"]] == ([acts] if acts else [])
-    assert monitoring_inventory.notes(both, ["redis1"]) == [
-        "redis1: its machine watches, and is set up in a run with watch1"
-    ]
+    assert monitoring_inventory.notes(both, ["redis1"]) == [Message("MONITORING_HOST_SKIPPED", ["redis1", "watch1"])]
     assert monitoring_inventory.notes(both, ["redis1", "watch1"]) == []
 
 
@@ -125,9 +122,7 @@ def test_a_second_postgresql_of_a_machine_is_told_of_and_no_target():
     [_redis1, _sessions1, first, _watch1] = hosts({})
     two = [first, first._replace(name="db2", node={**first.node, "port": 5433})]
     assert [each["labels"]["instance"] for each in monitoring_inventory.targets(two, OPTIONS)["postgresql"]] == ["db1"]
-    assert monitoring_inventory.notes(two, ["db1", "db2"]) == [
-        "db2: its PostgreSQL is not watched; the exporter of a machine asks one server"
-    ]
+    assert monitoring_inventory.notes(two, ["db1", "db2"]) == [Message("MONITORING_POSTGRESQL_NOT_SCRAPED", "db2")]
 
 
 def test_an_address_of_the_sixth_kind_is_in_brackets():
@@ -178,10 +173,10 @@ def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path)
     assert receiver["email_configs"] == [{"auth_password": "of the mail server"}]
 
 
-@pytest.mark.parametrize(("sentences", "count"), [(["a"], "1 error."), (["a", "b"], "2 errors.")])
-def test_what_is_in_the_way_is_counted(sentences, count):
-    first, *told = monitoring_refused(sentences).splitlines()
-    assert first.startswith(f"The inventory has {count} ") and told == [f"- {each}" for each in sentences]
+@pytest.mark.parametrize("errors", [["a"], ["a", "b"]])
+def test_conflicts_are_counted_and_listed(errors):
+    summary, *lines = monitoring_refused(errors).splitlines()
+    assert summary == Message("INVENTORY_INVALID", len(errors)) and lines == [f"- {each}" for each in errors]
 
 
 def test_a_file_of_targets_is_what_prometheus_reads():

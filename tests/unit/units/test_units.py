@@ -1,6 +1,6 @@
 """What a run decides about files and units: each file of cases/units/plan is one case.
 
-A case changes `usual`, a timer and a service that run as they should; `steps` are the sentences that an operator reads.
+A case changes `usual`, a timer and a service that run as they should; `steps` are the expected codes and values.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.observe import 
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan, reported
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import Message, expected
 
 CASES = Cases("units/plan", "want", "have", "steps")
 TIMER, SERVICE, USERS = "/etc/systemd/system/a.timer", "/etc/systemd/system/a.service", "/etc/sysusers.d/a.conf"
@@ -54,7 +55,7 @@ def test_plan(path):
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
-    assert reported(plan(want, have)) == case["steps"]
+    assert reported(plan(want, have)) == expected(case["steps"])
 
 
 def test_there_are_cases():
@@ -69,14 +70,17 @@ def written(names):
 
 
 def test_many_files_of_a_folder_are_one_line():
-    assert written("abcdef") == ["write 6 files of /usr/local/lib/x"]
-    assert written("abcde") == ["write 5 files of /usr/local/lib/x"]
-    assert written("abcd") == [f"write /usr/local/lib/x/{name}.py" for name in "abcd"]
+    assert written("abcdef") == [Message("FILE_WRITE", 6, "/usr/local/lib/x")]
+    assert written("abcde") == [Message("FILE_WRITE", 5, "/usr/local/lib/x")]
+    assert written("abcd") == [Message("FILE_WRITE", f"/usr/local/lib/x/{name}.py") for name in "abcd"]
 
 
 def test_a_file_that_is_taken_away_is_none_of_the_many():
     steps = [{"do": "write", "path": f"/etc/x/{name}", "file": {"absent": name == "a"}} for name in "abcde"]
-    assert reported(steps) == ["remove /etc/x/a", *[f"write /etc/x/{name}" for name in "bcde"]]
+    assert reported(steps) == [
+        Message("FILE_REMOVE", "/etc/x/a"),
+        *[Message("FILE_WRITE", f"/etc/x/{name}") for name in "bcde"],
+    ]
 
 
 def test_what_was_set_aside_before_stays(tmp_path):
@@ -89,7 +93,7 @@ def test_what_was_set_aside_before_stays(tmp_path):
         lines += reported(steps)
         for step in steps:
             apply(step)
-    assert lines == [f"set {path} aside as {path}.before-cistern{end}" for end in ("", "-2", "-3")]
+    assert lines == [Message("FILE_RENAME", [path, f"{path}.before-cistern{end}"]) for end in ("", "-2", "-3")]
     assert sorted(each.read_text() for each in tmp_path.iterdir()) == ["first", "second", "third"]
     assert plan(want, observe(want)) == []
 
@@ -98,10 +102,10 @@ def test_what_its_package_put_there_is_not_set_aside():
     """Debian has a conffile on every machine: nobody has written it."""
     path = "/etc/debconf.conf"
     want = {"files": [{**file(path), "content": "ours"}], "users": [], "units": [], "sweep": [], "mark": "/nonexistent"}
-    assert reported(plan(want, observe(want))) == [f"write {path}"]
+    assert reported(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
 
 
 def test_the_line_of_many_files_stands_where_the_first_of_them_is_written():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
-    assert reported(steps) == ["write 6 files of /usr/local/lib/x", "remove /etc/old"]
+    assert reported(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

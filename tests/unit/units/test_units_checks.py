@@ -4,6 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import describe, plan
+from messages import Message, raises
 
 FILE = {"owner": "root", "group": "root", "mode": "0644", "absent": False}
 RULES, DROP_IN = "/etc/p/rules", "/etc/systemd/system/p.service.d/c.conf"
@@ -28,24 +29,27 @@ def steps(text="a", mtime=50, swept=(), unit=None, **runs):
     return [describe(step) for step in plan(want, have)]
 
 
-RELOAD = "let p.service read its files again"
+RELOAD = Message("UNIT_RELOAD", "p.service")
 
 
 @pytest.mark.parametrize(
     ("case", "told"),
     [
         ({}, []),
-        ({"text": "b"}, ["write /etc/p/rules/a.yml", RELOAD]),
+        ({"text": "b"}, [Message("FILE_WRITE", "/etc/p/rules/a.yml"), RELOAD]),
         # a run was killed between the file and the reload
         ({"mtime": 150, "unit": {"files": []}}, [RELOAD]),
         ({"mtime": 150, "unit": {"files": []}, "reloaded": 200}, []),
         # a restart reads all of it
-        ({"mtime": 150}, ["restart p.service"]),
-        ({"text": "b", "active": "failed"}, ["write /etc/p/rules/a.yml", "start p.service"]),
-        ({"swept": [f"{RULES}/old.yml"]}, ["remove /etc/p/rules/old.yml", RELOAD]),
+        ({"mtime": 150}, [Message("UNIT_RESTART", "p.service")]),
+        (
+            {"text": "b", "active": "failed"},
+            [Message("FILE_WRITE", "/etc/p/rules/a.yml"), Message("UNIT_START", "p.service")],
+        ),
+        ({"swept": [f"{RULES}/old.yml"]}, [Message("FILE_REMOVE", "/etc/p/rules/old.yml"), RELOAD]),
         (
             {"text": "b", "unit": {"ready": "http://x"}},
-            ["write /etc/p/rules/a.yml", RELOAD, "wait until p.service answers"],
+            [Message("FILE_WRITE", "/etc/p/rules/a.yml"), RELOAD, Message("UNIT_WAIT_READY", "p.service")],
         ),
     ],
 )
@@ -73,13 +77,12 @@ def test_candidates_lie_as_they_will_on_the_host():
 
 
 def test_a_refusal_shows_no_value():
-    with pytest.raises(Refused) as refused:
+    with raises(Refused, "FILE_VALIDATION_FAILED", "field 'x' in (hidden) of /etc/p/p.yml"):
         units_checks.validate(check("echo \"field 'x' in \\`a secret\\` of $0\" >&2; exit 1"), WANTED, False)
-    assert str(refused.value).endswith("says: field 'x' in (hidden) of /etc/p/p.yml")
 
 
 def test_a_program_that_is_not_there_yet():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
     units_checks.validate(missing, WANTED, True)
-    with pytest.raises(Refused, match="no-such-program is not installed"):
+    with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
         units_checks.validate(missing, WANTED, False)

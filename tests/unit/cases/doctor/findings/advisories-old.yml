@@ -12,7 +12,7 @@ fires:
   findings:
     - redis1 advisories-old
   finding:
-    says: 'What this toolkit knows of holes in Redis is old: there may be others by now.'
+    fix: git pull
 quiet:
   have:
     redis1:

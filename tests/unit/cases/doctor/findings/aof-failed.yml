@@ -11,10 +11,8 @@ fires:
   findings:
     - redis1 aof-failed
   finding:
-    says: The AOF cannot be written, and writes are refused.
-    evidence:
-      aof_last_write_status: err
-    mend: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis
+    evidence: [[aof_last_write_status, err]]
+    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis
 quiet:
   have:
     redis1:

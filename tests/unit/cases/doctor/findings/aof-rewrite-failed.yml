@@ -11,10 +11,8 @@ fires:
   findings:
     - redis1 aof-rewrite-failed
   finding:
-    says: The last rewrite of the AOF failed, so it grows.
-    evidence:
-      aof_last_bgrewrite_status: err
-    mend: redis-cli bgrewriteaof
+    evidence: [[aof_last_bgrewrite_status, err]]
+    fix: redis-cli bgrewriteaof
 quiet:
   have:
     redis1:

@@ -8,10 +8,9 @@ fires:
   findings:
     - db1 certificate-ended
   finding:
-    says: The certificate /etc/ssl/cistern-citus/node.crt has ended.
-    evidence:
-      ended: 5 h ago
-    mend: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
+    message: [/etc/ssl/cistern-citus/node.crt]
+    evidence: [5 h]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
 quiet:
   have:
     db1:

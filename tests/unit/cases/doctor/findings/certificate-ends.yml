@@ -8,10 +8,9 @@ fires:
   findings:
     - db1 certificate-ends
   finding:
-    says: The certificate /etc/ssl/cistern-citus/node.crt ends soon.
-    evidence:
-      ends: in 12 days
-    mend: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
+    message: [/etc/ssl/cistern-citus/node.crt]
+    evidence: [12 days]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
 quiet:
   have:
     db1:

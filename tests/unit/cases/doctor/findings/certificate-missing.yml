@@ -9,10 +9,9 @@ fires:
   findings:
     - db1 certificate-missing
   finding:
-    says: /etc/ssl/cistern-citus/node.crt is not there.
-    evidence:
-      file: /etc/ssl/cistern-citus/node.crt
-    mend: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
+    message: [/etc/ssl/cistern-citus/node.crt]
+    evidence: [/etc/ssl/cistern-citus/node.crt]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
 quiet:
   have:
     db1:

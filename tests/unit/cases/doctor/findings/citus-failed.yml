@@ -17,14 +17,13 @@ fires:
   findings:
     - db1 citus-failed
   finding:
-    says: postgresql@17-citus.service has failed and does not run.
+    message: [postgresql@17-citus.service]
     evidence:
-      unit: postgresql@17-citus.service
-      state: failed (failed)
-      result: exit-code
-      last lines:
-        - 'FATAL:  data directory has wrong ownership'
-    mend: systemctl restart postgresql@17-citus.service
+      - postgresql@17-citus.service
+      - [failed, failed]
+      - exit-code
+      - 'FATAL:  data directory has wrong ownership'
+    fix: systemctl restart postgresql@17-citus.service
 quiet:
   have:
     db1:

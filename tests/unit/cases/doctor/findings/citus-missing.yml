@@ -16,10 +16,9 @@ fires:
   findings:
     - db1 citus-missing
   finding:
-    says: PostgreSQL is not installed.
-    evidence:
-      unit: postgresql@17-citus.service
-    mend: ansible-playbook -i inventories/staging playbooks/citus.yml --limit db1
+    message: [PostgreSQL]
+    evidence: [postgresql@17-citus.service]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --limit db1
 quiet:
   have:
     db1:

@@ -7,11 +7,9 @@ fires:
   findings:
     - db1 citus-not-enabled
   finding:
-    says: postgresql@17-citus.service does not start at boot.
-    evidence:
-      unit: postgresql@17-citus.service
-      at boot: disabled
-    mend: systemctl enable postgresql@17-citus.service
+    message: [postgresql@17-citus.service]
+    evidence: [postgresql@17-citus.service, disabled]
+    fix: systemctl enable postgresql@17-citus.service
 quiet:
   have:
     db1:

@@ -14,10 +14,9 @@ fires:
   findings:
     - db1 citus-not-listening
   finding:
-    says: PostgreSQL runs and does not listen on 192.0.2.15 port 5432, where clients go.
-    evidence:
-      listens on: 127.0.0.1 port 5432
-    mend: ansible-playbook -i inventories/staging playbooks/citus.yml --limit db1
+    message: [PostgreSQL, 192.0.2.15, 5432]
+    evidence: [[127.0.0.1, 5432]]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --limit db1
 quiet:
   have:
     db1:

@@ -7,8 +7,8 @@ fires:
   findings:
     - db1 citus-restart-pending
   finding:
-    says: PostgreSQL still runs its library libssl.so.3 from before an upgrade.
-    mend: systemctl restart postgresql@17-citus.service
+    message: [PostgreSQL, libssl.so.3]
+    fix: systemctl restart postgresql@17-citus.service
 quiet:
   have:
     db1:

@@ -8,11 +8,9 @@ fires:
   findings:
     - db1 citus-security-offered
   finding:
-    says: There is a security update of PostgreSQL.
-    evidence:
-      installed: 17.6-0+deb13u1
-      offered: 17.7-0+deb13u1
-    mend: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e citus_upgrade=citus
+    message: [PostgreSQL]
+    evidence: [17.6-0+deb13u1, 17.7-0+deb13u1]
+    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e citus_upgrade=citus
 quiet:
   have:
     db1:

@@ -14,11 +14,9 @@ fires:
   findings:
     - db1 citus-stopped
   finding:
-    says: postgresql@17-citus.service is stopped.
-    evidence:
-      unit: postgresql@17-citus.service
-      state: inactive (dead)
-    mend: systemctl start postgresql@17-citus.service
+    message: [postgresql@17-citus.service]
+    evidence: [postgresql@17-citus.service, [inactive, dead]]
+    fix: systemctl start postgresql@17-citus.service
 quiet:
   have:
     db1:

@@ -8,11 +8,9 @@ fires:
   findings:
     - db1 citus-upgrade-offered
   finding:
-    says: There is a newer package of PostgreSQL.
-    evidence:
-      installed: 17.6-1.pgdg13+1
-      offered: 17.7-1.pgdg13+1
-    mend: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e citus_upgrade=citus
+    message: [PostgreSQL]
+    evidence: [17.6-1.pgdg13+1, 17.7-1.pgdg13+1]
+    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e citus_upgrade=citus
 quiet:
   have:
     db1:

@@ -9,10 +9,8 @@ fires:
   findings:
     - redis1 clients-blocked
   finding:
-    says: Clients wait in a blocking command.
-    evidence:
-      blocked_clients: 3 clients
-    mend: redis-cli client list
+    evidence: [[blocked_clients, 3]]
+    fix: redis-cli client list
 quiet:
   have:
     redis1:

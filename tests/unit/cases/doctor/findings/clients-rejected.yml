@@ -9,12 +9,8 @@ fires:
   findings:
     - redis1 clients-rejected
   finding:
-    says: Connections were rejected, since there were too many.
-    evidence:
-      connected_clients: 20 clients
-      maxclients: 10000 clients
-      rejected_connections: 4 since the start
-    mend: redis-cli client list
+    evidence: [[connected_clients, 20], [maxclients, 10000], [rejected_connections, 4]]
+    fix: redis-cli client list
 quiet:
   have:
     redis1:

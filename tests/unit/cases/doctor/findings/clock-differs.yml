@@ -7,10 +7,9 @@ fires:
   findings:
     - redis2 clock-differs
   finding:
-    says: Its clock differs from that of redis1.
-    evidence:
-      difference: at least 3.5 s
-    mend: timedatectl set-ntp true
+    message: [redis1]
+    evidence: [3.5 s]
+    fix: timedatectl set-ntp true
 # the exchange itself takes a second, so this difference is not proven
 quiet:
   have:

@@ -8,10 +8,7 @@ fires:
   findings:
     - redis1 clock-unsynchronized
   finding:
-    says: Nothing keeps the clock of the host right.
-    evidence:
-      service: none
-    mend: timedatectl set-ntp true
+    fix: timedatectl set-ntp true
 # a container has the clock of its machine
 quiet:
   have:

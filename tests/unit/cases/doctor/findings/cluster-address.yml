@@ -17,11 +17,8 @@ fires:
   findings:
     - feed2 cluster-address
   finding:
-    says: The node announces another address than that of the inventory, and clients are sent there.
-    evidence:
-      announced: 203.0.113.5 6379
-      inventory: 192.0.2.22 6379
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    evidence: [203.0.113.5 6379, 192.0.2.22 6379]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   # one of them has not heard of it yet
   have:

@@ -24,8 +24,8 @@ fires:
   findings:
     - feed6 cluster-apart
   finding:
-    says: "The node is no member of feed: the others do not know it, or it does not know them."
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     feed6:

@@ -15,10 +15,9 @@ fires:
   findings:
     - feed2 cluster-bus-blocked
   finding:
-    says: Others do not reach the bus of feed3, port 16379, and the server runs.
-    evidence:
-      not reached by: feed2, feed4
-    mend: nc -vz 192.0.2.23 16379
+    message: [feed3, 16379]
+    evidence: [[feed2, feed4]]
+    fix: nc -vz 192.0.2.23 16379
 quiet:
   # a ping has just been sent
   have:

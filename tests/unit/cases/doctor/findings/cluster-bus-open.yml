@@ -7,10 +7,9 @@ fires:
   findings:
     - feed2 cluster-bus-open
   finding:
-    says: "The bus of feed has no password: who reaches it can join, and take slots."
-    evidence:
-      ports: 16379, 16380
-      to be reached by: 192.0.2.21, 192.0.2.22, 192.0.2.23
+    message: [feed]
+    evidence: [[16379, 16380], [192.0.2.21, 192.0.2.22, 192.0.2.23]]
+    fix: nft list ruleset
 quiet:
   have:
     feed2:

@@ -7,10 +7,9 @@ fires:
   findings:
     - feed3 cluster-down
   finding:
-    says: feed3 of feed refuses all clients (CLUSTERDOWN).
-    evidence:
-      serve: feed1, feed2, feed4, feed5, feed6
-    mend: redis-cli cluster info
+    message: [feed3, feed, CLUSTERDOWN]
+    evidence: [[feed1, feed2, feed4, feed5, feed6]]
+    fix: redis-cli cluster info
 quiet:
   # it has to have all slots, and lacks one
   have:

@@ -9,10 +9,9 @@ fires:
   findings:
     - feed1 cluster-epochs
   finding:
-    says: feed1, feed2 have the same epoch, so that their claims to a slot are equal.
-    evidence:
-      epoch: "2"
-    mend: redis-cli cluster bumpepoch
+    message: [feed1, feed2]
+    evidence: [2]
+    fix: redis-cli cluster bumpepoch
 quiet:
   # a replica has the epoch of its primary
   have:

@@ -23,10 +23,8 @@ fires:
   findings:
     - feed6 cluster-foreign
   finding:
-    says: >-
-      feed6 holds 5 keys and is no member of feed: joining would drop them. Empty it (FLUSHALL) if they may go, or take
-      it out of the group.
-    mend: redis-cli -p 6380 cluster nodes
+    message: [CLUSTER_JOINING_NODE_HAS_KEYS, feed6, 5, feed, FLUSHALL]
+    fix: redis-cli -p 6380 cluster nodes
 quiet:
   # as many as its primary
   have:

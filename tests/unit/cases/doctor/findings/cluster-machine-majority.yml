@@ -20,10 +20,9 @@ fires:
   findings:
     - feed1 cluster-machine-majority
   finding:
-    says: "Without the machine of feed1, feed4 nobody can fail over: it has 2 of 3 primaries."
-    evidence:
-      machine: 192.0.2.21
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed1, feed4, 2, 3]
+    evidence: [192.0.2.21]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   # feed6, on the machine of feed3, which is a replica now
   have:

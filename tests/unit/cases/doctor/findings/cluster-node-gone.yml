@@ -16,11 +16,9 @@ fires:
   findings:
     - feed1 cluster-node-gone
   finding:
-    says: The nodes of feed still count in one that is gone, and that the inventory lacks.
-    evidence:
-      node: id-former at 192.0.2.99 6379
-      follows: feed1
-    mend: >-
+    message: [feed]
+    evidence: [[id-former, 192.0.2.99 6379], feed1]
+    fix: >-
       for node in 192.0.2.21:6379 192.0.2.22:6379 192.0.2.23:6379 192.0.2.21:6380 192.0.2.22:6380 192.0.2.23:6380;
       do redis-cli -u redis://$node cluster forget id-former; done
 quiet:

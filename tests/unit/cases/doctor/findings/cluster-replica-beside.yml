@@ -15,8 +15,8 @@ fires:
   findings:
     - feed4 cluster-replica-beside
   finding:
-    says: "The replica stands on the machine of its primary feed1: what both have is lost with it."
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed1]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   # each has changed its primary for that of another machine
   have:

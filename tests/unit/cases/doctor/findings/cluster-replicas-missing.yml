@@ -22,10 +22,9 @@ fires:
     - feed6 redis-stopped
     - feed1 cluster-replicas-missing
   finding:
-    says: "The primary feed1 has 0 of 1 replica: its loss is that of 33.3 % of the slots."
-    evidence:
-      slots: 5461 slots (0-5460)
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed1, 0, 1, 33.3 %]
+    evidence: [[5461, 0-5460]]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   # it was not asked
   have:

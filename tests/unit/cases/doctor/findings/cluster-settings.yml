@@ -7,11 +7,9 @@ fires:
   findings:
     - feed1 cluster-settings
   finding:
-    says: The nodes of feed have different values of cluster-node-timeout.
-    evidence:
-      feed1: "5000"
-      feed3: "15000"
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed, cluster-node-timeout]
+    evidence: [[feed1, 5000], [feed3, '15000']]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   # a setting of its own
   have:

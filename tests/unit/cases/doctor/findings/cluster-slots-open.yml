@@ -17,13 +17,9 @@ fires:
   findings:
     - feed1 cluster-slots-open
   finding:
-    says: "Slots of feed are half way from one node to another: a run moves them, or was stopped."
-    evidence:
-      feed1:
-        - 1 slot (7) migrating to feed2
-      feed2:
-        - 1 slot (7) importing from feed1
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [feed]
+    evidence: [[feed1, 1, 7, migrating, feed2], [feed2, 1, 7, importing, feed1]]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     feed2:

@@ -11,10 +11,8 @@ fires:
   findings:
     - feed1 cluster-slots-unserved
   finding:
-    says: Nobody serves 1 slot (5461) of feed.
-    evidence:
-      the other slots: are served
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [1, 5461, feed]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     feed1:

@@ -16,11 +16,9 @@ fires:
   findings:
     - feed1 cluster-stranger
   finding:
-    says: "feed has a node that the inventory lacks, 192.0.2.99 6379: clients may be sent there."
-    evidence:
-      node: id-stranger at 192.0.2.99 6379
-      serves: 1 slot (12000)
-    mend: >-
+    message: [feed, 192.0.2.99 6379]
+    evidence: [[id-stranger, 192.0.2.99 6379], [1, 12000]]
+    fix: >-
       for node in 192.0.2.21:6379 192.0.2.22:6379 192.0.2.23:6379 192.0.2.21:6380 192.0.2.22:6380 192.0.2.23:6380;
       do redis-cli -u redis://$node cluster forget id-stranger; done
 quiet:

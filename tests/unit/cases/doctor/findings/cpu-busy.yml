@@ -7,10 +7,8 @@ fires:
   findings:
     - redis1 cpu-busy
   finding:
-    says: The server keeps its core busy.
-    evidence:
-      CPU: 96.0 % of a core over 1.0 s
-    mend: redis-cli info commandstats
+    evidence: [[96.0 %, 1.0 s]]
+    fix: redis-cli info commandstats
 quiet:
   have:
     redis1:

@@ -8,12 +8,9 @@ fires:
   findings:
     - redis1 disk-files
   finding:
-    says: The disk of /var/lib/redis takes hardly any more files.
-    evidence:
-      folder: /var/lib/redis
-      free: 10 files
-      size: 1000000 files
-    mend: du -xh --max-depth=1 /var/lib/redis | sort -h | tail
+    message: [/var/lib/redis]
+    evidence: [/var/lib/redis, 10, 1000000]
+    fix: du -xh --max-depth=1 /var/lib/redis | sort -h | tail
 # a file system that counts no files
 quiet:
   have:

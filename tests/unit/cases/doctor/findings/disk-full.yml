@@ -8,12 +8,9 @@ fires:
   findings:
     - redis1 disk-full
   finding:
-    says: The disk of /var/lib/redis is full.
-    evidence:
-      folder: /var/lib/redis
-      free: 1.0 GiB (1.0 %)
-      size: 100.0 GiB
-    mend: du -xh --max-depth=1 /var/lib/redis | sort -h | tail
+    message: [/var/lib/redis]
+    evidence: [/var/lib/redis, [1.0 GiB, 1.0 %], 100.0 GiB]
+    fix: du -xh --max-depth=1 /var/lib/redis | sort -h | tail
 quiet:
   have:
     redis1:

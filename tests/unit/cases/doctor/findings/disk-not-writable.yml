@@ -6,10 +6,9 @@ fires:
   findings:
     - redis1 disk-not-writable
   finding:
-    says: The server may not write into /var/lib/redis.
-    evidence:
-      folder: /var/lib/redis
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
+    message: [/var/lib/redis]
+    evidence: [/var/lib/redis]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
 # a cache that keeps nothing on disk
 quiet:
   have:

@@ -8,12 +8,9 @@ fires:
   findings:
     - redis1 disk-read-only
   finding:
-    says: The disk of /var/lib/redis is read-only.
-    evidence:
-      folder: /var/lib/redis
-      free: 60.0 GiB (60.0 %)
-      size: 100.0 GiB
-    mend: dmesg | tail -n 30
+    message: [/var/lib/redis]
+    evidence: [/var/lib/redis, [60.0 GiB, 60.0 %], 100.0 GiB]
+    fix: dmesg | tail -n 30
 quiet:
   have:
     redis1:

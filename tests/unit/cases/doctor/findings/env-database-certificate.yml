@@ -9,10 +9,9 @@ fires:
   findings:
     - watch1 env-database-certificate
   finding:
-    says: The application does not trust the certificate of the database at 192.0.2.15 5432.
-    evidence:
-      why: certificate has expired
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [192.0.2.15 5432]
+    evidence: [certificate has expired]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

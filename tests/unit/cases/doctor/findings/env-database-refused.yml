@@ -8,10 +8,9 @@ fires:
   findings:
     - watch1 env-database-refused
   finding:
-    says: The database at 192.0.2.15 5432 refuses what DATABASE_URL of the .env says.
-    evidence:
-      why: password authentication failed for user "chat_app"
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [192.0.2.15 5432, DATABASE_URL]
+    evidence: [password authentication failed for user "chat_app"]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 # an inventory without Citus
 quiet:
   have:

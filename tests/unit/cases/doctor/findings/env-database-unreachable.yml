@@ -10,10 +10,9 @@ fires:
   findings:
     - watch1 env-database-unreachable
   finding:
-    says: The application does not reach the database at 192.0.2.15 5432.
-    evidence:
-      why: Connection refused
-    mend: nc -vz 192.0.2.15 5432
+    message: [192.0.2.15 5432]
+    evidence: [Connection refused]
+    fix: nc -vz 192.0.2.15 5432
 # PostgreSQL is stopped, which is the finding
 quiet:
   have:

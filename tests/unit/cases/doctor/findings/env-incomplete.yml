@@ -7,10 +7,9 @@ fires:
   findings:
     - watch1 env-incomplete
   finding:
-    says: /srv/app/.env lacks keys.
-    evidence:
-      keys: REDIS_SENTINEL_PASSWORD
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [/srv/app/.env]
+    evidence: [REDIS_SENTINEL_PASSWORD]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

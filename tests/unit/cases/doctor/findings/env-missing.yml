@@ -18,10 +18,9 @@ fires:
   findings:
     - watch1 env-missing
   finding:
-    says: /srv/app/.env cannot be read.
-    evidence:
-      why: No such file or directory
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [/srv/app/.env]
+    evidence: [No such file or directory]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

@@ -26,12 +26,8 @@ fires:
   findings:
     - watch1 env-no-sentinel
   finding:
-    says: The application reaches no Sentinel, and so finds no primary.
-    evidence:
-      192.0.2.11:26379: timed out
-      192.0.2.12:26379: timed out
-      192.0.2.13:26379: timed out
-    mend: nc -vz 192.0.2.11 26379
+    evidence: [['192.0.2.11:26379', timed out], ['192.0.2.12:26379', timed out], ['192.0.2.13:26379', timed out]]
+    fix: nc -vz 192.0.2.11 26379
 quiet:
   have:
     watch1:

@@ -13,8 +13,8 @@ fires:
   findings:
     - watch1 env-no-server
   finding:
-    says: REDIS_URL of the .env names no server.
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [REDIS_URL]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

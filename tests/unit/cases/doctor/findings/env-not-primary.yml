@@ -64,11 +64,9 @@ fires:
   findings:
     - watch1 env-not-primary
   finding:
-    says: The .env sends writes to 192.0.2.11 6379, which is a replica.
-    evidence:
-      role: replica
-      primary: redis2
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml -e app_env_primary=redis2
+    message: [192.0.2.11 6379]
+    evidence: [replica, redis2]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml -e app_env_primary=redis2
 quiet:
   have:
     watch1:

@@ -6,10 +6,9 @@ fires:
   findings:
     - watch1 env-open
   finding:
-    says: Everybody on the host may read /srv/app/.env, which has passwords.
-    evidence:
-      mode: '0644'
-    mend: chmod o= /srv/app/.env
+    message: [/srv/app/.env]
+    evidence: ['0644']
+    fix: chmod o= /srv/app/.env
 quiet:
   have:
     watch1:

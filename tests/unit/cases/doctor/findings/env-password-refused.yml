@@ -10,10 +10,9 @@ fires:
   findings:
     - watch1 env-password-refused
   finding:
-    says: Redis at 192.0.2.11 6379 refuses REDIS_PASSWORD of the .env.
-    evidence:
-      says: WRONGPASS invalid username-password pair or user is disabled.
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [192.0.2.11 6379, REDIS_PASSWORD]
+    evidence: [WRONGPASS invalid username-password pair or user is disabled.]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

@@ -10,10 +10,9 @@ fires:
   findings:
     - watch1 env-redis-protected
   finding:
-    says: Redis at 192.0.2.11 6379 is in protected mode and refuses the application.
-    evidence:
-      says: DENIED Redis is running in protected mode
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [192.0.2.11 6379]
+    evidence: [DENIED Redis is running in protected mode]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     watch1:

@@ -12,10 +12,9 @@ fires:
   findings:
     - watch1 env-redis-unreachable
   finding:
-    says: The application does not reach Redis at 192.0.2.11 6379.
-    evidence:
-      why: Connection refused
-    mend: nc -vz 192.0.2.11 6379
+    message: [192.0.2.11 6379]
+    evidence: [Connection refused]
+    fix: nc -vz 192.0.2.11 6379
 # the server is stopped, which is the finding
 quiet:
   have:

@@ -9,10 +9,9 @@ fires:
   findings:
     - watch1 env-replica-unreachable
   finding:
-    says: The application does not reach the replica 192.0.2.12:6379.
-    evidence:
-      why: timed out
-    mend: nc -vz 192.0.2.12 6379
+    message: ['192.0.2.12:6379']
+    evidence: [timed out]
+    fix: nc -vz 192.0.2.12 6379
 quiet:
   have:
     watch1:

@@ -16,10 +16,9 @@ fires:
   findings:
     - watch1 env-sentinel-master
   finding:
-    says: No Sentinel knows REDIS_SENTINEL_MASTER of the .env.
-    evidence:
-      REDIS_SENTINEL_MASTER: cash
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [REDIS_SENTINEL_MASTER]
+    evidence: [[REDIS_SENTINEL_MASTER, cash]]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

@@ -20,11 +20,11 @@ fires:
   findings:
     - watch1 env-sentinel-password-refused
   finding:
-    says: The Sentinels refuse REDIS_SENTINEL_PASSWORD of the .env.
+    message: [REDIS_SENTINEL_PASSWORD]
     evidence:
-      refused by: 192.0.2.11:26379, 192.0.2.12:26379, 192.0.2.13:26379
-      says: WRONGPASS invalid username-password pair
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+      - ['192.0.2.11:26379', '192.0.2.12:26379', '192.0.2.13:26379']
+      - WRONGPASS invalid username-password pair
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

@@ -12,10 +12,9 @@ fires:
   findings:
     - watch1 env-sentinel-unreachable
   finding:
-    says: The application does not reach the Sentinel 192.0.2.13:26379.
-    evidence:
-      192.0.2.13:26379: timed out
-    mend: nc -vz 192.0.2.13 26379
+    message: ['192.0.2.13:26379']
+    evidence: [['192.0.2.13:26379', timed out]]
+    fix: nc -vz 192.0.2.13 26379
 # it is stopped, which is the finding
 quiet:
   have:

@@ -8,12 +8,11 @@ fires:
   findings:
     - watch1 env-sentinels-disagree
   finding:
-    says: The Sentinels of the .env name different primaries.
     evidence:
-      192.0.2.11:26379: 192.0.2.11 6379
-      192.0.2.12:26379: 192.0.2.11 6379
-      192.0.2.13:26379: 192.0.2.12 6379
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+      - ['192.0.2.11:26379', 192.0.2.11 6379]
+      - ['192.0.2.12:26379', 192.0.2.11 6379]
+      - ['192.0.2.13:26379', 192.0.2.12 6379]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

@@ -8,10 +8,9 @@ fires:
   findings:
     - watch1 env-unreadable
   finding:
-    says: /srv/app/.env has what an application cannot read.
-    evidence:
-      lines: 3, 9
-    mend: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    message: [/srv/app/.env]
+    evidence: [[3, 9]]
+    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
 quiet:
   have:
     watch1:

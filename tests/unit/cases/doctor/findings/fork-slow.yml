@@ -9,10 +9,8 @@ fires:
   findings:
     - redis1 fork-slow
   finding:
-    says: The last fork held the server up for long.
-    evidence:
-      latest_fork_usec: 0.9 s
-    mend: cat /sys/kernel/mm/transparent_hugepage/enabled
+    evidence: [[latest_fork_usec, 0.9 s]]
+    fix: cat /sys/kernel/mm/transparent_hugepage/enabled
 quiet:
   have:
     redis1:

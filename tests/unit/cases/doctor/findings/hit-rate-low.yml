@@ -15,14 +15,8 @@ fires:
   findings:
     - redis1 hit-rate-low
   finding:
-    says: Most lookups miss.
-    evidence:
-      hit rate: 40.0 % of 10000 lookups
-      evicted: 0 keys
-      expired: 50000 keys
-      deleted: 12 calls of DEL and UNLINK
-      most likely: times to live are short
-    mend: redis-cli info stats | grep -E '^(expired_keys|keyspace)'
+    evidence: [[40.0 %, 10000], 0, 50000, [12, UNLINK]]
+    fix: redis-cli info stats | grep -E '^(expired_keys|keyspace)'
 # too few lookups to say anything
 quiet:
   have:

@@ -10,10 +10,8 @@ fires:
   findings:
     - redis3 host-silent
   finding:
-    says: The host told nothing of itself.
-    evidence:
-      why: Timed out after 45 seconds.
-    mend: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3
+    evidence: [Timed out after 45 seconds.]
+    fix: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3
 # a host outside --limit was not asked
 quiet:
   have:

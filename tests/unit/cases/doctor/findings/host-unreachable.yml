@@ -10,10 +10,8 @@ fires:
   findings:
     - redis3 host-unreachable
   finding:
-    says: Ansible cannot reach the host.
-    evidence:
-      why: 'Failed to connect to the host via ssh: No route to host'
-    mend: ansible -i inventories/staging redis3 -m ansible.builtin.ping
+    evidence: ['Failed to connect to the host via ssh: No route to host']
+    fix: ansible -i inventories/staging redis3 -m ansible.builtin.ping
 # one that answers and tells nothing is host-silent
 quiet:
   have:

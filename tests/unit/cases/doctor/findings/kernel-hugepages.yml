@@ -7,8 +7,7 @@ fires:
   findings:
     - redis1 kernel-hugepages
   finding:
-    says: Transparent huge pages are always on, which makes forks slow and memory large.
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
 quiet:
   have:
     redis1:

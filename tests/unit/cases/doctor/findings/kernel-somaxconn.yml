@@ -8,13 +8,10 @@ fires:
   findings:
     - redis1 kernel-somaxconn
   finding:
-    says: The kernel cuts the queue of new connections below tcp-backlog.
+    message: [tcp-backlog]
+    evidence: [[net.core.somaxconn, 128], [tcp-backlog, 511]]
     severity: note
-    evidence:
-      where: on the machine that runs this container
-      net.core.somaxconn: 128 connections
-      tcp-backlog: 511 connections
-    mend: sysctl net.core.somaxconn=511
+    fix: sysctl net.core.somaxconn=511
 quiet:
   have:
     redis1:

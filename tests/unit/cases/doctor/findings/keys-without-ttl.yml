@@ -9,11 +9,8 @@ fires:
   findings:
     - redis1 keys-without-ttl
   finding:
-    says: Many keys have no time to live, and stay until they are evicted.
-    evidence:
-      keys: 1000 keys
-      without: 700 keys (70.0 %)
-    mend: redis-cli --scan --pattern '*' | head
+    evidence: [1000, [700, 70.0 %]]
+    fix: redis-cli --scan --pattern '*' | head
 quiet:
   have:
     redis1:

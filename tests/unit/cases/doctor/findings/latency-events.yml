@@ -10,11 +10,8 @@ fires:
   findings:
     - redis1 latency-events
   finding:
-    says: The latency monitor has seen the server stand still.
-    evidence:
-      events:
-        - 'fork: 250 ms, 5 min ago'
-    mend: redis-cli latency doctor
+    evidence: [[fork, 250 ms, 5 min]]
+    fix: redis-cli latency doctor
 quiet:
   have:
     redis1:

@@ -7,11 +7,8 @@ fires:
   findings:
     - redis1 machine-memory-low
   finding:
-    says: The machine has hardly any memory left.
-    evidence:
-      available: 163.8 MiB
-      total: 4.0 GiB
-    mend: ps -eo rss,pid,comm --sort=-rss | head
+    evidence: [163.8 MiB, 4.0 GiB]
+    fix: ps -eo rss,pid,comm --sort=-rss | head
 quiet:
   have:
     redis1:

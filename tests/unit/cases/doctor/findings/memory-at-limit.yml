@@ -9,13 +9,12 @@ fires:
   findings:
     - redis1 memory-at-limit
   finding:
-    says: The cache is as full as it may be.
     evidence:
-      used_memory: 240.0 MiB
-      maxmemory: 256.0 MiB (93.8 % used)
-      maxmemory-policy: allkeys-lru
-      keys: 1000, 1000 with a time to live
-    mend: redis-cli config set maxmemory 536870912
+      - [used_memory, 240.0 MiB]
+      - [maxmemory, 256.0 MiB, 93.8 %]
+      - [maxmemory-policy, allkeys-lru]
+      - [1000, 1000]
+    fix: redis-cli config set maxmemory 536870912
 quiet:
   have:
     redis1:

@@ -11,12 +11,8 @@ fires:
   findings:
     - redis1 memory-fragmented
   finding:
-    says: Much memory is lost to fragmentation.
-    evidence:
-      mem_fragmentation_ratio: '3.1'
-      used_memory: 64.0 MiB
-      used_memory_rss: 200.0 MiB
-    mend: redis-cli memory purge
+    evidence: [[mem_fragmentation_ratio, '3.1'], [used_memory, 64.0 MiB], [used_memory_rss, 200.0 MiB]]
+    fix: redis-cli memory purge
 # a small server always has a high ratio
 quiet:
   have:

@@ -11,13 +11,12 @@ fires:
   findings:
     - redis1 memory-full
   finding:
-    says: 'The memory is full and nothing may be evicted: writes fail.'
     evidence:
-      used_memory: 255.0 MiB
-      maxmemory: 256.0 MiB (99.6 % used)
-      maxmemory-policy: noeviction
-      keys: 1000, 1000 with a time to live
-    mend: redis-cli config set maxmemory 536870912
+      - [used_memory, 255.0 MiB]
+      - [maxmemory, 256.0 MiB, 99.6 %]
+      - [maxmemory-policy, noeviction]
+      - [1000, 1000]
+    fix: redis-cli config set maxmemory 536870912
 quiet:
   have:
     redis1:

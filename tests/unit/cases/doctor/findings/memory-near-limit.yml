@@ -14,13 +14,12 @@ fires:
     - redis1 memory-near-limit
     - redis1 keys-without-ttl
   finding:
-    says: 'Writes will fail soon: the memory fills up.'
     evidence:
-      used_memory: 240.0 MiB
-      maxmemory: 256.0 MiB (93.8 % used)
-      maxmemory-policy: volatile-lru
-      keys: 1000, 0 with a time to live
-    mend: redis-cli config set maxmemory 536870912
+      - [used_memory, 240.0 MiB]
+      - [maxmemory, 256.0 MiB, 93.8 %]
+      - [maxmemory-policy, volatile-lru]
+      - [1000, 0]
+    fix: redis-cli config set maxmemory 536870912
 quiet:
   have:
     redis1:

@@ -7,11 +7,8 @@ fires:
   findings:
     - redis2 memory-oom-kill
   finding:
-    says: The kernel has killed a process for memory within a day.
-    evidence:
-      journal:
-        - '2026-01-01T10:00:00 redis2 kernel: Out of memory: Killed process 100 (redis-server)'
-    mend: journalctl --since=-24h --grep='oom-kill|Out of memory'
+    evidence: ['2026-01-01T10:00:00 redis2 kernel: Out of memory: Killed process 100 (redis-server)']
+    fix: journalctl --since=-24h --grep='oom-kill|Out of memory'
 quiet:
   have:
     redis2:

@@ -9,11 +9,8 @@ fires:
   findings:
     - redis1 memory-over-machine
   finding:
-    says: maxmemory is more than the machine has.
-    evidence:
-      maxmemory: 5.0 GiB
-      memory: 4.0 GiB
-    mend: redis-cli config set maxmemory 2147483648
+    evidence: [[maxmemory, 5.0 GiB], 4.0 GiB]
+    fix: redis-cli config set maxmemory 2147483648
 quiet:
   have:
     redis1:

@@ -6,11 +6,8 @@ fires:
   findings:
     - redis1 memory-swapped
   finding:
-    says: Part of the server lies in swap, so that commands wait for a disk.
-    evidence:
-      in swap: 3.0 MiB
-      used_memory: 64.0 MiB
-    mend: free --human; vmstat 1 5
+    evidence: [3.0 MiB, [used_memory, 64.0 MiB]]
+    fix: free --human; vmstat 1 5
 quiet:
   have:
     redis1:

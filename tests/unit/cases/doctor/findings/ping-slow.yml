@@ -6,10 +6,8 @@ fires:
   findings:
     - redis1 ping-slow
   finding:
-    says: The server answers slowly on its own host.
-    evidence:
-      PING on the host: 25.0 ms
-    mend: redis-cli --intrinsic-latency 10
+    evidence: [25.0 ms]
+    fix: redis-cli --intrinsic-latency 10
 quiet:
   have:
     redis1:

@@ -16,10 +16,8 @@ fires:
   findings:
     - redis2 redis-busy
   finding:
-    says: A script holds the server up.
-    evidence:
-      says: BUSY Redis is busy running a script.
-    mend: redis-cli script kill
+    evidence: [BUSY Redis is busy running a script.]
+    fix: redis-cli script kill
 quiet:
   have:
     redis2:

@@ -7,10 +7,9 @@ fires:
   findings:
     - redis2 redis-conf-broken
   finding:
-    says: Redis would not start with its /etc/redis/redis.conf.
-    evidence:
-      why: Bad directive or wrong number of arguments >>> 'maxmemroy 256mb'
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    message: [/etc/redis/redis.conf]
+    evidence: [Bad directive or wrong number of arguments >>> 'maxmemroy 256mb']
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

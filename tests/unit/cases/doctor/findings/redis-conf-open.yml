@@ -7,10 +7,9 @@ fires:
   findings:
     - redis2 redis-conf-open
   finding:
-    says: Everybody on the host may read /etc/redis/redis.conf, which has passwords.
-    evidence:
-      mode: '0644'
-    mend: chmod o= /etc/redis/redis.conf
+    message: [/etc/redis/redis.conf]
+    evidence: ['0644']
+    fix: chmod o= /etc/redis/redis.conf
 quiet:
   have:
     redis2:

@@ -8,10 +8,9 @@ fires:
   findings:
     - redis1 redis-drift
   finding:
-    says: The running server differs from its redis.conf.
-    evidence:
-      directives: maxmemory, timeout
-    mend: ansible-playbook -i inventories/staging playbooks/site.yml --check --diff --limit redis1
+    message: [redis.conf]
+    evidence: [[maxmemory, timeout]]
+    fix: ansible-playbook -i inventories/staging playbooks/site.yml --check --diff --limit redis1
 quiet:
   have:
     redis1:

@@ -18,10 +18,8 @@ fires:
   findings:
     - redis2 redis-hangs
   finding:
-    says: Redis takes connections and does not answer.
-    evidence:
-      why: no answer in time
-    mend: journalctl --unit redis-server.service --lines 50
+    evidence: [no answer in time]
+    fix: journalctl --unit redis-server.service --lines 50
 quiet:
   have:
     redis2:

@@ -9,11 +9,8 @@ fires:
   findings:
     - redis2 redis-holes
   finding:
-    says: The installed Redis has holes that are known.
-    evidence:
-      package: 5:7.0.15-1~deb12u9
-      CVE-2026-81934: whoever reaches a port that speaks TLS may run commands of his own
-    mend: apt-get install --only-upgrade redis-server
+    evidence: ['5:7.0.15-1~deb12u9', CVE-2026-81934]
+    fix: apt-get install --only-upgrade redis-server
 quiet:
   have:
     redis2:

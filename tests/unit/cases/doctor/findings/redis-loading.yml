@@ -43,8 +43,7 @@ fires:
   findings:
     - redis2 redis-loading
   finding:
-    says: The server still reads its data, and serves nobody.
-    mend: redis-cli info persistence | grep ^loading
+    fix: redis-cli info persistence | grep ^loading
 quiet:
   have:
     redis2:

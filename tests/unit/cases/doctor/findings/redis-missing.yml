@@ -27,10 +27,8 @@ fires:
   findings:
     - redis2 redis-missing
   finding:
-    says: Redis is not installed.
-    evidence:
-      unit: redis-server.service
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    evidence: [redis-server.service]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

@@ -7,11 +7,9 @@ fires:
   findings:
     - redis2 redis-not-enabled
   finding:
-    says: redis-server.service does not start at boot.
-    evidence:
-      unit: redis-server.service
-      at boot: disabled
-    mend: systemctl enable redis-server.service
+    message: [redis-server.service]
+    evidence: [redis-server.service, disabled]
+    fix: systemctl enable redis-server.service
 quiet:
   have:
     redis2:

@@ -7,10 +7,8 @@ fires:
   findings:
     - redis2 redis-open
   finding:
-    says: Redis asks nobody for a password.
-    evidence:
-      says: ERR AUTH <password> called without any password configured
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    evidence: [ERR AUTH <password> called without any password configured]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

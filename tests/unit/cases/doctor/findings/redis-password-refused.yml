@@ -18,11 +18,9 @@ fires:
   findings:
     - redis2 redis-password-refused
   finding:
-    says: Redis refuses redis_password of the inventory.
-    evidence:
-      says: WRONGPASS invalid username-password pair or user is disabled.
-      /etc/redis/redis.conf: has the password of the inventory
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    message: [redis_password]
+    evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/redis.conf]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 # the server takes the password; that its file has another one is drift
 quiet:
   have:

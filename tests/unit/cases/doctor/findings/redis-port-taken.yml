@@ -23,10 +23,9 @@ fires:
   findings:
     - redis2 redis-port-taken
   finding:
-    says: Port 6379 belongs to another program.
-    evidence:
-      program: nc (process 7)
-    mend: ss --listening --tcp --numeric --processes 'sport = :6379'
+    message: [6379]
+    evidence: [[nc, 7]]
+    fix: ss --listening --tcp --numeric --processes 'sport = :6379'
 # ss does not always know the process
 quiet:
   have:

@@ -7,8 +7,8 @@ fires:
   findings:
     - redis1 redis-protected-off
   finding:
-    says: protected-mode is off.
-    mend: redis-cli config set protected-mode yes
+    message: [protected-mode]
+    fix: redis-cli config set protected-mode yes
 # CONFIG may be renamed
 quiet:
   have:

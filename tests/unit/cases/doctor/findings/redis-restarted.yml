@@ -9,12 +9,9 @@ fires:
   findings:
     - redis2 redis-restarted
   finding:
-    says: redis-server.service was started again by systemd.
-    evidence:
-      restarts: 3 times
-      last lines:
-        - segfault
-    mend: journalctl --unit redis-server.service --lines 100; systemctl reset-failed redis-server.service
+    message: [redis-server.service]
+    evidence: [3, segfault]
+    fix: journalctl --unit redis-server.service --lines 100; systemctl reset-failed redis-server.service
 quiet:
   have:
     redis2:

@@ -25,11 +25,9 @@ fires:
   findings:
     - redis2 redis-stopped
   finding:
-    says: redis-server.service is stopped.
-    evidence:
-      unit: redis-server.service
-      state: inactive (dead)
-    mend: systemctl start redis-server.service
+    message: [redis-server.service]
+    evidence: [redis-server.service, [inactive, dead]]
+    fix: systemctl start redis-server.service
 quiet:
   have:
     redis2:

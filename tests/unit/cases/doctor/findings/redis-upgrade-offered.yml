@@ -6,11 +6,8 @@ fires:
   findings:
     - redis2 redis-upgrade-offered
   finding:
-    says: There is a newer package of Redis.
-    evidence:
-      installed: 5:8.0.2-3+deb13u3
-      offered: 5:8.0.2-3+deb13u4
-    mend: apt-get install --only-upgrade redis-server
+    evidence: ['5:8.0.2-3+deb13u3', '5:8.0.2-3+deb13u4']
+    fix: apt-get install --only-upgrade redis-server
 quiet:
   have:
     redis2:

@@ -11,11 +11,9 @@ fires:
   findings:
     - redis3 replication-lag
   finding:
-    says: The replica is behind its primary redis1.
-    evidence:
-      behind: 8.6 MiB
-      last word of its primary: 1 s ago
-    mend: tail --lines 30 /var/log/redis/redis-server.log
+    message: [redis1]
+    evidence: [8.6 MiB, 1 s]
+    fix: tail --lines 30 /var/log/redis/redis-server.log
 quiet:
   have:
     redis3:

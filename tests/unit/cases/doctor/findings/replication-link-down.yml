@@ -11,11 +11,9 @@ fires:
   findings:
     - redis3 replication-link-down
   finding:
-    says: The replica has no link to its primary redis1.
-    evidence:
-      primary: 192.0.2.11 6379
-      down for: 4 min
-    mend: tail --lines 30 /var/log/redis/redis-server.log
+    message: [redis1]
+    evidence: [192.0.2.11 6379, 4 min]
+    fix: tail --lines 30 /var/log/redis/redis-server.log
 # the primary is stopped, which is the finding
 quiet:
   have:

@@ -9,11 +9,9 @@ fires:
   findings:
     - redis1 replication-min-replicas
   finding:
-    says: 'The primary refuses writes (NOREPLICAS): too few replicas follow it closely.'
-    evidence:
-      min-replicas-to-write: 1 replica
-      good: 0 replicas
-    mend: redis-cli info replication
+    message: [NOREPLICAS]
+    evidence: [[min-replicas-to-write, 1], 0]
+    fix: redis-cli info replication
 quiet:
   have:
     redis1:

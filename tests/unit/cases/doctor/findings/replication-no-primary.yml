@@ -29,12 +29,9 @@ fires:
     - redis2 replication-wrong-primary
     - redis3 replication-wrong-primary
   finding:
-    says: No instance of cache is primary.
-    evidence:
-      redis1: replica
-      redis2: replica
-      redis3: replica
-    mend: redis-cli -h 192.0.2.11 -p 26379 sentinel master cache
+    message: [cache]
+    evidence: [[redis1, replica], [redis2, replica], [redis3, replica]]
+    fix: redis-cli -h 192.0.2.11 -p 26379 sentinel master cache
 # after a failover
 quiet:
   have:

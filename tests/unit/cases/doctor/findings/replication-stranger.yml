@@ -9,10 +9,8 @@ fires:
   findings:
     - redis1 replication-stranger
   finding:
-    says: A replica that the inventory lacks follows this primary.
-    evidence:
-      replicas: 192.0.2.99 6379
-    mend: redis-cli info replication
+    evidence: [192.0.2.99 6379]
+    fix: redis-cli info replication
 quiet:
   have:
     redis1:

@@ -11,8 +11,8 @@ fires:
   findings:
     - redis3 replication-syncing
   finding:
-    says: The replica copies all data of redis1.
-    mend: tail --lines 30 /var/log/redis/redis-server.log
+    message: [redis1]
+    fix: tail --lines 30 /var/log/redis/redis-server.log
 quiet:
   have:
     redis3:

@@ -19,12 +19,9 @@ fires:
   findings:
     - redis2 replication-two-primaries
   finding:
-    says: 'cache has 2 primaries, redis1, redis2: each takes writes that the others lack.'
-    evidence:
-      redis1: primary
-      redis2: primary
-      redis3: replica
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [cache, 2, redis1, redis2]
+    evidence: [[redis1, primary], [redis2, primary], [redis3, replica]]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     redis2:

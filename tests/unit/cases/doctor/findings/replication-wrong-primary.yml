@@ -9,10 +9,9 @@ fires:
   findings:
     - redis3 replication-wrong-primary
   finding:
-    says: The replica follows redis2, which is no primary of the deployment.
-    evidence:
-      follows: 192.0.2.12 6379
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis3
+    message: [redis2]
+    evidence: [192.0.2.12 6379]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis3
 quiet:
   have:
     redis3:

@@ -9,10 +9,8 @@ fires:
   findings:
     - redis1 replies-large
   finding:
-    says: 'Replies are large: the network and the reader pay for it.'
-    evidence:
-      mean reply: 100 KiB
-    mend: redis-cli --bigkeys
+    evidence: [100 KiB]
+    fix: redis-cli --bigkeys
 quiet:
   have:
     redis1:

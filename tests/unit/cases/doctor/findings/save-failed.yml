@@ -9,12 +9,8 @@ fires:
   findings:
     - redis1 save-failed
   finding:
-    says: The last snapshot failed.
-    evidence:
-      rdb_last_bgsave_status: err
-      rdb_changes_since_last_save: 3 changes
-      writes: refused until one succeeds (MISCONF)
-    mend: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis
+    evidence: [[rdb_last_bgsave_status, err], [rdb_changes_since_last_save, 3], MISCONF]
+    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis
 quiet:
   have:
     redis1:

@@ -7,10 +7,9 @@ fires:
   findings:
     - redis2 sentinel-conf-open
   finding:
-    says: Everybody on the host may read /etc/redis/sentinel.conf, which has passwords.
-    evidence:
-      mode: '0644'
-    mend: chmod o= /etc/redis/sentinel.conf
+    message: [/etc/redis/sentinel.conf]
+    evidence: ['0644']
+    fix: chmod o= /etc/redis/sentinel.conf
 quiet:
   have:
     redis2:

@@ -19,10 +19,9 @@ fires:
   findings:
     - redis3 sentinel-cut-off
   finding:
-    says: This Sentinel of cache does not reach enough others; they have a quorum without it.
-    evidence:
-      says: NOQUORUM 1 usable Sentinels.
-    mend: redis-cli -p 26379 sentinel sentinels cache
+    message: [cache]
+    evidence: [NOQUORUM 1 usable Sentinels.]
+    fix: redis-cli -p 26379 sentinel sentinels cache
 quiet:
   have:
     redis3:

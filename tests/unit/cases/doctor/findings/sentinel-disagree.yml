@@ -8,12 +8,9 @@ fires:
   findings:
     - redis1 sentinel-disagree
   finding:
-    says: The Sentinels of cache name different primaries.
-    evidence:
-      redis1 names: redis1
-      redis2 names: redis1
-      redis3 names: redis2
-    mend: redis-cli -p 26379 sentinel get-master-addr-by-name cache
+    message: [cache]
+    evidence: [[redis1, redis1], [redis2, redis1], [redis3, redis2]]
+    fix: redis-cli -p 26379 sentinel get-master-addr-by-name cache
 # a failover is on its way
 quiet:
   have:

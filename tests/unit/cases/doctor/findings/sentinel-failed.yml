@@ -29,16 +29,13 @@ fires:
   findings:
     - redis2 sentinel-failed
   finding:
-    says: redis-sentinel.service has failed and does not run.
+    message: [redis-sentinel.service]
     evidence:
-      unit: redis-sentinel.service
-      state: failed (failed)
-      result: exit-code
-      last lines:
-        - '*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***'
-        - Reading the configuration file, at line 9
-        - requirepass (hidden)
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+      - redis-sentinel.service
+      - [failed, failed]
+      - exit-code
+      - ['*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***', 'Reading the configuration file, at line 9', requirepass (hidden)]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

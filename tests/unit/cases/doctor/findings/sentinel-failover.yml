@@ -10,8 +10,8 @@ fires:
   findings:
     - redis1 sentinel-failover
   finding:
-    says: A failover of cache is in progress.
-    mend: redis-cli -p 26379 sentinel master cache
+    message: [cache]
+    fix: redis-cli -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

@@ -17,10 +17,8 @@ fires:
   findings:
     - redis2 sentinel-hangs
   finding:
-    says: Sentinel takes connections and does not answer.
-    evidence:
-      why: no answer in time
-    mend: journalctl --unit redis-sentinel.service --lines 50
+    evidence: [no answer in time]
+    fix: journalctl --unit redis-sentinel.service --lines 50
 quiet:
   have:
     redis2:

@@ -26,10 +26,8 @@ fires:
   findings:
     - redis2 sentinel-missing
   finding:
-    says: Sentinel is not installed.
-    evidence:
-      unit: redis-sentinel.service
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    evidence: [redis-sentinel.service]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

@@ -60,12 +60,9 @@ fires:
     - redis2 sentinel-stopped
     - redis3 sentinel-stopped
   finding:
-    says: 'The Sentinels of cache cannot fail over: no majority of them reaches each other.'
-    evidence:
-      answer: 1 of 3 Sentinels
-      quorum: 2 Sentinels
-      says: NOQUORUM 1 usable Sentinels.
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    message: [cache]
+    evidence: [[1, 3], 2, NOQUORUM 1 usable Sentinels.]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
 quiet:
   have:
     redis2:

@@ -7,11 +7,9 @@ fires:
   findings:
     - redis2 sentinel-not-enabled
   finding:
-    says: redis-sentinel.service does not start at boot.
-    evidence:
-      unit: redis-sentinel.service
-      at boot: disabled
-    mend: systemctl enable redis-sentinel.service
+    message: [redis-sentinel.service]
+    evidence: [redis-sentinel.service, disabled]
+    fix: systemctl enable redis-sentinel.service
 quiet:
   have:
     redis2:

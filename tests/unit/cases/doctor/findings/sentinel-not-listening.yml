@@ -15,10 +15,9 @@ fires:
   findings:
     - redis2 sentinel-not-listening
   finding:
-    says: Sentinel runs and does not listen on 192.0.2.12 port 26379, where clients go.
-    evidence:
-      listens on: 127.0.0.1 port 26379
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    message: [192.0.2.12, 26379]
+    evidence: [[127.0.0.1, 26379]]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

@@ -7,8 +7,8 @@ fires:
   findings:
     - redis2 sentinel-not-watching
   finding:
-    says: The Sentinel does not watch cache.
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    message: [cache]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
 # what else it watches is no harm
 quiet:
   have:

@@ -17,11 +17,9 @@ fires:
   findings:
     - redis2 sentinel-password-refused
   finding:
-    says: Sentinel refuses redis_sentinel_password of the inventory.
-    evidence:
-      says: WRONGPASS invalid username-password pair or user is disabled.
-      /etc/redis/sentinel.conf: has another one too
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    message: [redis_sentinel_password]
+    evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/sentinel.conf]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 # the server takes the password; that its file has another one is drift
 quiet:
   have:

@@ -22,10 +22,9 @@ fires:
   findings:
     - redis2 sentinel-port-taken
   finding:
-    says: Port 26379 belongs to another program.
-    evidence:
-      program: nc (process 7)
-    mend: ss --listening --tcp --numeric --processes 'sport = :26379'
+    message: [26379]
+    evidence: [[nc, 7]]
+    fix: ss --listening --tcp --numeric --processes 'sport = :26379'
 # ss does not always know the process
 quiet:
   have:

@@ -19,10 +19,9 @@ fires:
   findings:
     - redis1 sentinel-primary-down
   finding:
-    says: The Sentinels of cache do not reach the primary redis1.
-    evidence:
-      flags: o_down, s_down
-    mend: redis-cli -p 26379 sentinel master cache
+    message: [cache, redis1]
+    evidence: [[o_down, s_down]]
+    fix: redis-cli -p 26379 sentinel master cache
 # it is stopped, which is the finding
 quiet:
   have:

@@ -15,10 +15,8 @@ fires:
   findings:
     - redis2 sentinel-protected
   finding:
-    says: Sentinel is in protected mode, and refuses everybody but its own machine.
-    evidence:
-      says: DENIED Redis is running in protected mode
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    evidence: [DENIED Redis is running in protected mode]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
 quiet:
   have:
     redis2:

@@ -8,13 +8,9 @@ fires:
   findings:
     - redis3 sentinel-quorum-differs
   finding:
-    says: The quorum of cache is not that of the inventory on redis3.
-    evidence:
-      redis1: 2 Sentinels
-      redis2: 2 Sentinels
-      redis3: 1 Sentinel
-      inventory: 2 Sentinels
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    message: [cache, redis3]
+    evidence: [[redis1, 2], [redis2, 2], [redis3, 1], 2]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
 quiet:
   want:
     deployments:

@@ -11,10 +11,9 @@ fires:
   findings:
     - redis1 sentinel-replica-down
   finding:
-    says: The Sentinel does not reach the replica on redis3, which runs.
-    evidence:
-      flags: s_down
-    mend: redis-cli -p 26379 sentinel replicas cache
+    message: [redis3]
+    evidence: [s_down]
+    fix: redis-cli -p 26379 sentinel replicas cache
 # it is stopped, which is the finding
 quiet:
   have:

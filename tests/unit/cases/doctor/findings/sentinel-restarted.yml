@@ -9,12 +9,9 @@ fires:
   findings:
     - redis2 sentinel-restarted
   finding:
-    says: redis-sentinel.service was started again by systemd.
-    evidence:
-      restarts: 3 times
-      last lines:
-        - segfault
-    mend: journalctl --unit redis-sentinel.service --lines 100; systemctl reset-failed redis-sentinel.service
+    message: [redis-sentinel.service]
+    evidence: [3, segfault]
+    fix: journalctl --unit redis-sentinel.service --lines 100; systemctl reset-failed redis-sentinel.service
 quiet:
   have:
     redis2:

@@ -11,10 +11,9 @@ fires:
   findings:
     - redis1 sentinel-sentinel-down
   finding:
-    says: The Sentinel does not reach the Sentinel on redis3, which runs.
-    evidence:
-      flags: s_down
-    mend: redis-cli -p 26379 sentinel sentinels cache
+    message: [redis3]
+    evidence: [s_down]
+    fix: redis-cli -p 26379 sentinel sentinels cache
 quiet:
   have:
     redis1:

@@ -14,12 +14,8 @@ fires:
   findings:
     - redis1 sentinel-stale
   finding:
-    says: The Sentinel knows what the inventory lacks, and counts it in.
-    evidence:
-      knows:
-        - replica 192.0.2.99 6379
-        - Sentinel 192.0.2.98 26379
-    mend: redis-cli -p 26379 sentinel reset cache
+    evidence: [[replica, 192.0.2.99 6379, Sentinel, 192.0.2.98 26379]]
+    fix: redis-cli -p 26379 sentinel reset cache
 quiet:
   have:
     redis1:

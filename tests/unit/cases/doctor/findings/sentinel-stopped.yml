@@ -24,11 +24,9 @@ fires:
   findings:
     - redis2 sentinel-stopped
   finding:
-    says: redis-sentinel.service is stopped.
-    evidence:
-      unit: redis-sentinel.service
-      state: inactive (dead)
-    mend: systemctl start redis-sentinel.service
+    message: [redis-sentinel.service]
+    evidence: [redis-sentinel.service, [inactive, dead]]
+    fix: systemctl start redis-sentinel.service
 quiet:
   have:
     redis2:

@@ -18,10 +18,9 @@ fires:
   findings:
     - redis1 sentinel-stranger-primary
   finding:
-    says: The Sentinels of cache name the primary 192.0.2.99 6379, which the inventory lacks.
-    evidence:
-      primary: 192.0.2.99 6379
-    mend: redis-cli -p 26379 sentinel master cache
+    message: [cache, 192.0.2.99 6379]
+    evidence: [192.0.2.99 6379]
+    fix: redis-cli -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

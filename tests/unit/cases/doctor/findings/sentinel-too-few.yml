@@ -33,8 +33,8 @@ fires:
   findings:
     - redis1 sentinel-too-few
   finding:
-    says: 'cache has 2 Sentinels: fewer than three cannot lose one.'
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [cache, 2]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     redis1:

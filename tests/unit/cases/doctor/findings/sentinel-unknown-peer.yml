@@ -9,10 +9,9 @@ fires:
   findings:
     - redis1 sentinel-unknown-peer
   finding:
-    says: The Sentinel has never heard of the one on redis3.
-    evidence:
-      knows: 1 other
-    mend: redis-cli -p 26379 sentinel sentinels cache
+    message: [redis3]
+    evidence: [1]
+    fix: redis-cli -p 26379 sentinel sentinels cache
 quiet:
   have:
     redis1:

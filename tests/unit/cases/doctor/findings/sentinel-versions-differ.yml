@@ -7,12 +7,9 @@ fires:
   findings:
     - redis2 sentinel-versions-differ
   finding:
-    says: 'The Sentinel versions of cache differ: redis2 behind the others.'
-    evidence:
-      redis1: 7.0.15
-      redis2: 7.0.11
-      redis3: 7.0.15
-    mend: ansible-playbook -i inventories/staging playbooks/redis.yml
+    message: [cache, redis2]
+    evidence: [[redis1, 7.0.15], [redis2, 7.0.11], [redis3, 7.0.15]]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:
     redis1:

@@ -18,10 +18,9 @@ fires:
   findings:
     - redis1 sentinel-wrong-primary
   finding:
-    says: The Sentinels of cache name redis2, which says that it is a replica.
-    evidence:
-      primary: redis2
-    mend: redis-cli -p 26379 sentinel master cache
+    message: [cache, redis2]
+    evidence: [redis2]
+    fix: redis-cli -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

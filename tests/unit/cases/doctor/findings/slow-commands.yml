@@ -12,11 +12,8 @@ fires:
   findings:
     - redis1 slow-commands
   finding:
-    says: Commands held all clients up within an hour.
-    evidence:
-      slowest:
-        - 'KEYS: 350 ms, 60.0 s ago'
-    mend: redis-cli slowlog get 10
+    evidence: [[KEYS, 350 ms, 60.0 s]]
+    fix: redis-cli slowlog get 10
 quiet:
   have:
     redis1:

@@ -1,2 +1,3 @@
 hosts: {watch1: {fallback: watch1.example.com}}
-errors: ["monitoring_address: 'watch1.example.com' is no address; write the one at which Prometheus reaches this machine [watch1]"]
+errors:
+  - [VAR_INVALID_ADDRESS, monitoring_address, watch1.example.com, '[watch1]']

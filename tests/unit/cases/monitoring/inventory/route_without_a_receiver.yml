@@ -1,2 +1,3 @@
 all: {monitoring_receivers: [{name: ''}, {name: a}], monitoring_route: {group_wait: 10s}}
-errors: ['monitoring_receivers: entry 1 has no name']
+errors:
+  - [MONITORING_RECEIVER_UNNAMED, monitoring_receivers, 1]

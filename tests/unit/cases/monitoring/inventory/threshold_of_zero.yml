@@ -1,5 +1,5 @@
 all: {monitoring_thresholds: {evictions: 0, hit_rate_lookups: true, memory_share: 1, hit_rate: 0}}
 errors:
-  - 'hit_rate_lookups in monitoring_thresholds: must be a number, not True'
-  - 'memory_share in monitoring_thresholds: must be a share between 0 and 1, such as 0.9, not 1'
-  - 'hit_rate in monitoring_thresholds: must be a share between 0 and 1, such as 0.9, not 0'
+  - [VAR_WRONG_TYPE, hit_rate_lookups, monitoring_thresholds, 'True']
+  - [VAR_OUT_OF_RANGE, memory_share, monitoring_thresholds, 1]
+  - [VAR_OUT_OF_RANGE, hit_rate, monitoring_thresholds, 0]

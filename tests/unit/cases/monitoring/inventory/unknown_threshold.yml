@@ -1,4 +1,4 @@
 all: {monitoring_thresholds: {memory_shares: 0.9, hit_rate: high}}
 errors:
-  - 'memory_shares in monitoring_thresholds: there is no such threshold; did you mean memory_share?'
-  - "hit_rate in monitoring_thresholds: must be a number, not 'high'"
+  - [VAR_UNKNOWN_KEY, memory_shares, monitoring_thresholds, memory_share]
+  - [VAR_WRONG_TYPE, hit_rate, monitoring_thresholds, high]

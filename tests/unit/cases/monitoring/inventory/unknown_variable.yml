@@ -1,2 +1,3 @@
 all: {monitoring_reciever: []}
-errors: ['monitoring_reciever: there is no such variable; did you mean monitoring_receivers?']
+errors:
+  - [VAR_UNKNOWN, monitoring_reciever, monitoring_receivers]

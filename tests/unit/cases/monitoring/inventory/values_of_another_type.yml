@@ -1,2 +1,4 @@
 all: {monitoring_retention: 30, monitoring_bind: [127.0.0.1]}
-errors: ['monitoring_bind: must be text (in quotes), not', 'monitoring_retention: must be text (in quotes), not 30']
+errors:
+  - [VAR_WRONG_TYPE, monitoring_bind]
+  - [VAR_WRONG_TYPE, monitoring_retention, 30]

@@ -1,4 +1,4 @@
 want: {units: {a.timer: {absent: true}}}
 have: {units: {a.timer: {active: inactive, enabled: enabled}}}
 steps:
-  - stop a.timer and keep it from starting
+  - [UNIT_STOP, a.timer]

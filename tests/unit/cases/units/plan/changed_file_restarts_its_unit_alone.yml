@@ -1,5 +1,5 @@
 have: {files: {/etc/systemd/system/a.service: {text: another}}}
 steps:
-  - write /etc/systemd/system/a.service
-  - let systemd read its units again
-  - restart a.service
+  - [FILE_WRITE, /etc/systemd/system/a.service]
+  - UNIT_DAEMON_RELOAD
+  - [UNIT_RESTART, a.service]

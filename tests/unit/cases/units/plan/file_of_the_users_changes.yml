@@ -1,4 +1,4 @@
 have: {files: {/etc/sysusers.d/a.conf: {text: another}}}
 steps:
-  - write /etc/sysusers.d/a.conf
-  - make the users of the units
+  - [FILE_WRITE, /etc/sysusers.d/a.conf]
+  - UNIT_CREATE_USERS

@@ -8,10 +8,10 @@ have:
     /etc/systemd/system/a.timer: null
   swept: [/etc/theirs.yml]
 steps:
-  - set /etc/systemd/system/a.service aside as /etc/systemd/system/a.service.before-cistern
-  - set /etc/theirs.yml aside as /etc/theirs.yml.before-cistern-2
-  - write /etc/systemd/system/a.service
-  - write /etc/systemd/system/a.timer
-  - let systemd read its units again
-  - restart a.service
-  - restart a.timer
+  - [FILE_RENAME, [/etc/systemd/system/a.service, /etc/systemd/system/a.service.before-cistern]]
+  - [FILE_RENAME, [/etc/theirs.yml, /etc/theirs.yml.before-cistern-2]]
+  - [FILE_WRITE, /etc/systemd/system/a.service]
+  - [FILE_WRITE, /etc/systemd/system/a.timer]
+  - UNIT_DAEMON_RELOAD
+  - [UNIT_RESTART, a.service]
+  - [UNIT_RESTART, a.timer]

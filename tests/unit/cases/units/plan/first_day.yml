@@ -5,12 +5,12 @@ have:
     a.service: {load: not-found, active: inactive, enabled: '', since: 0}
     a.timer: {load: not-found, active: inactive, enabled: '', since: 0}
 steps:
-  - write /etc/sysusers.d/a.conf
-  - write /etc/systemd/system/a.service
-  - write /etc/systemd/system/a.timer
-  - make the users of the units
-  - let systemd read its units again
-  - start a.service
-  - let a.service start at boot
-  - start a.timer
-  - let a.timer start at boot
+  - [FILE_WRITE, /etc/sysusers.d/a.conf]
+  - [FILE_WRITE, /etc/systemd/system/a.service]
+  - [FILE_WRITE, /etc/systemd/system/a.timer]
+  - UNIT_CREATE_USERS
+  - UNIT_DAEMON_RELOAD
+  - [UNIT_START, a.service]
+  - [UNIT_ENABLE, a.service]
+  - [UNIT_START, a.timer]
+  - [UNIT_ENABLE, a.timer]

@@ -4,7 +4,7 @@ want:
 have:
   swept: [/etc/a.d/old.yml, /etc/b.d/old.yml]
 steps:
-  - remove /etc/a.d/old.yml
-  - remove /etc/b.d/old.yml
-  - restart a.service
-  - let a.timer read its files again
+  - [FILE_REMOVE, /etc/a.d/old.yml]
+  - [FILE_REMOVE, /etc/b.d/old.yml]
+  - [UNIT_RESTART, a.service]
+  - [UNIT_RELOAD, a.timer]

@@ -8,5 +8,5 @@ have:
     /etc/b.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 201}
   units: {a.service: {reloaded: 400}, a.timer: {reloaded: 0}}
 steps:
-  - let a.service read its files again
-  - let a.timer read its files again
+  - [UNIT_RELOAD, a.service]
+  - [UNIT_RELOAD, a.timer]

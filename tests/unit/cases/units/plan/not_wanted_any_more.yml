@@ -3,6 +3,6 @@ want:
     /etc/systemd/system/a.timer: {absent: true}
   units: {a.timer: {absent: true}}
 steps:
-  - stop a.timer and keep it from starting
-  - remove /etc/systemd/system/a.timer
-  - let systemd read its units again
+  - [UNIT_STOP, a.timer]
+  - [FILE_REMOVE, /etc/systemd/system/a.timer]
+  - UNIT_DAEMON_RELOAD

@@ -1,4 +1,4 @@
 want: {users: [a, b]}
 have: {users: [a]}
 steps:
-  - make the users of the units
+  - UNIT_CREATE_USERS

@@ -3,4 +3,4 @@ want:
   units: {a.service: {ready: a port}}
 have: {units: {a.service: {enabled: disabled}}}
 steps:
-  - let a.service start at boot
+  - [UNIT_ENABLE, a.service]

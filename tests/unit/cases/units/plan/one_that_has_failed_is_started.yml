@@ -1,2 +1,3 @@
 have: {units: {a.timer: {active: failed}}}
-steps: [start a.timer]
+steps:
+  - [UNIT_START, a.timer]

@@ -6,6 +6,6 @@ want:
 have:
   files: {/etc/a.yml: {kind: file, text: another, owner: root, group: root, mode: '0644', mtime: 100}}
 steps:
-  - write /etc/a.yml
-  - let a.service read its files again
-  - wait until a.service answers
+  - [FILE_WRITE, /etc/a.yml]
+  - [UNIT_RELOAD, a.service]
+  - [UNIT_WAIT_READY, a.service]

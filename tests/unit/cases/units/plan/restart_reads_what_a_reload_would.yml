@@ -5,5 +5,5 @@ have:
     /etc/systemd/system/a.service: {mtime: 201}
     /etc/a.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 500}
 steps:
-  - restart a.service
-  - wait until a.service answers
+  - [UNIT_RESTART, a.service]
+  - [UNIT_WAIT_READY, a.service]

@@ -1,4 +1,4 @@
 have: {units: {a.timer: {active: inactive, enabled: disabled}}}
 steps:
-  - start a.timer
-  - let a.timer start at boot
+  - [UNIT_START, a.timer]
+  - [UNIT_ENABLE, a.timer]

@@ -3,6 +3,6 @@ have:
   swept: [/etc/systemd/system/a.timer, /etc/systemd/system/b.timer]
   units: {b.timer: {load: loaded, active: active, enabled: enabled, reload: false, since: 1}}
 steps:
-  - stop b.timer and keep it from starting
-  - remove /etc/systemd/system/b.timer
-  - let systemd read its units again
+  - [UNIT_STOP, b.timer]
+  - [FILE_REMOVE, /etc/systemd/system/b.timer]
+  - UNIT_DAEMON_RELOAD

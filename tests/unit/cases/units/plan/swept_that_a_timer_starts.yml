@@ -7,8 +7,8 @@ have:
     b.service: {load: loaded, active: inactive, enabled: static, reload: false, since: 1}
     b.timer: {load: loaded, active: active, enabled: enabled, reload: false, since: 1}
 steps:
-  - stop b.timer and keep it from starting
-  - stop b.service and keep it from starting
-  - remove /etc/systemd/system/b.service
-  - remove /etc/systemd/system/b.timer
-  - let systemd read its units again
+  - [UNIT_STOP, b.timer]
+  - [UNIT_STOP, b.service]
+  - [FILE_REMOVE, /etc/systemd/system/b.service]
+  - [FILE_REMOVE, /etc/systemd/system/b.timer]
+  - UNIT_DAEMON_RELOAD

@@ -5,7 +5,7 @@ have:
     b.timer: {load: loaded, active: failed, enabled: disabled, reload: false, since: 1}
     c.timer: {load: loaded, active: inactive, enabled: enabled, reload: false, since: 1}
 steps:
-  - stop c.timer and keep it from starting
-  - remove /etc/systemd/system/b.timer
-  - remove /etc/systemd/system/c.timer
-  - let systemd read its units again
+  - [UNIT_STOP, c.timer]
+  - [FILE_REMOVE, /etc/systemd/system/b.timer]
+  - [FILE_REMOVE, /etc/systemd/system/c.timer]
+  - UNIT_DAEMON_RELOAD

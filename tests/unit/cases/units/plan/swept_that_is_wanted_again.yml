@@ -6,4 +6,4 @@ have:
   files: {/etc/systemd/system/b.timer: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 100}}
   swept: [/etc/systemd/system/b.timer, /etc/c.yml]
 steps:
-  - remove /etc/c.yml
+  - [FILE_REMOVE, /etc/c.yml]

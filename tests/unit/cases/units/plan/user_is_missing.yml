@@ -1,3 +1,3 @@
 have: {users: []}
 steps:
-  - make the users of the units
+  - UNIT_CREATE_USERS

@@ -1,2 +1,3 @@
 have: {units: {a.service: {intact: false}}}
-steps: [let a.service read its files again]
+steps:
+  - [UNIT_RELOAD, a.service]

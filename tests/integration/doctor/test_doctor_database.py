@@ -1,0 +1,42 @@
+"""The doctor's TLS and SCRAM client against a real PostgreSQL server."""
+
+import os
+import time
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
+from certificates import Authority
+from doctor_evidence import judged
+from local_postgres import OS_USER, LocalPostgres
+
+
+@pytest.fixture(scope="module")
+def server():
+    with LocalPostgres() as server:
+        authority = Authority.unknown()
+        (server.directory / "ca.crt").write_text(authority.pem())
+        (server.directory / "other.crt").write_text(Authority.unknown().pem())
+        files = authority.certificate_for(server.directory / "tls", address=server.address)
+        for path in (server.directory / "tls", *files.values()):
+            os.chown(path, OS_USER.pw_uid, -1)
+        server.configure({"ssl": "on", "ssl_cert_file": files["sslcert"], "ssl_key_file": files["sslkey"]})
+        server.restart()
+        server.sql("CREATE ROLE app LOGIN PASSWORD 'correct/password'")
+        yield server
+
+
+@pytest.mark.parametrize(
+    ("password", "ca_file", "findings"),
+    [
+        ("correct%2Fpassword", "ca.crt", {"env-database-certificate-ends"}),
+        ("incorrect", "ca.crt", {"env-database-certificate-ends", "env-database-refused"}),
+        ("correct%2Fpassword", "other.crt", {"env-database-certificate"}),
+    ],
+)
+def test_reports_login_and_certificate_problems(server, password, ca_file, findings):
+    """The server's certificate expires in an hour."""
+    options = f"sslmode=verify-full&sslrootcert={server.directory / ca_file}"
+    observed = postgres.observe(f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}")
+    evidence = {"app": {"database": observed}, "machine": {"clock": {"now": time.time()}}}
+    assert {each.id for each in judged({"have": {"watch1": evidence}})[0]} == findings
+    assert password not in str(observed)
