@@ -102,6 +102,7 @@ nav:
       - reference/firewall.md
       - reference/doctor.md
       - reference/health.md
+      - reference/codes.md
       - reference/modules.md
       - Filters: reference/filters.md
   - Decisions: decisions.md
