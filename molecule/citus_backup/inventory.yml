@@ -46,6 +46,8 @@ all:
           verify: yearly
           keep: {full: 2}
           pause_workers: true
+          # The default, gzip, dominates the CPU time of backups and restores.
+          options: {compress-type: lz4}
       children:
         citus_coordinator:
           hosts:

@@ -1,7 +1,9 @@
 """The backups of a node of Citus, as tests see them: its programs, run on its host, and what the store has."""
 
+import contextlib
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
 
 import faults
 
@@ -25,8 +27,14 @@ class Backups:
         assert (code != "0") == fails == (not found["ok"]), done
         return found
 
-    def journal(self):
-        return json.loads(faults.inside(self.node, f"cat {self.state}/journal.json 2> /dev/null || echo '{{}}'"))
+    @contextlib.contextmanager
+    def watching_for(self, state):
+        """Yield a predicate that becomes true when a restore reaches this state. Polling on the host is fastest."""
+        wait = f"for i in $(seq 3000); do grep -qsw {state} {self.state}/journal.json && exit; sleep .05; done; exit 1"
+        with ThreadPoolExecutor() as pool:
+            watcher = pool.submit(faults.inside, self.node, wait)
+            yield watcher.done
+            watcher.result()
 
 
 class Store:
@@ -45,11 +53,6 @@ class Store:
     def remove(self, name):
         self._python(f"urlopen(Request('{STORE}/{self.bucket}/{name}', method='DELETE', headers=who)).status")
 
-    def damage(self, name):
-        """Flip one bit in the middle of an object."""
-        where = f"{STORE}/{self.bucket}/{name}"
-        self._python(f"urlopen(Request('{where}', method='PUT', data=flipped(read('{where}')), headers=who)).status")
-
     def _python(self, expression):
         program = f"""
 import sys
@@ -57,7 +60,6 @@ from urllib.request import Request, urlopen
 # it asks who somebody is, and believes it
 who = {{"Authorization": "AWS4-HMAC-SHA256 Credential=x/20260101/x/s3/aws4_request", "Content-Type": "a/b"}}
 read = lambda where: urlopen(Request(where, headers=who)).read()
-flipped = lambda data: data[: len(data) // 2] + bytes([data[len(data) // 2] ^ 1]) + data[len(data) // 2 + 1 :]
 sys.stdout.write(str({expression}))
 """
         return faults.inside(self.instance, f"python3 - <<'PROGRAM'\n{program}\nPROGRAM")

@@ -54,20 +54,19 @@ def tables(playbook, coordinator):
 
 
 @pytest.fixture(scope="session")
-def last():
-    """What the newest restore point has."""
-    return {}
+def base_backups(tables, coordinator, backups):
+    """A full backup of each node, with rows in it."""
+    with coordinator.connect() as connection:
+        connection.execute(
+            "INSERT INTO messages (conversation_id, sender_id, body) SELECT n % 64 + 1, n, md5(n::text)"
+            " FROM generate_series(1, 2000) n"
+        )
+    for units in backups.values():
+        units.run("full")
 
 
 @pytest.fixture
-def taken(tables, playbook, coordinator, last):
-    """Rows, and what they are; the newest restore point has them."""
-    if last.get("rows") != chat_tables.contents(coordinator):
-        with coordinator.connect() as connection:
-            connection.execute(
-                "INSERT INTO messages (conversation_id, sender_id, body) SELECT n % 64 + 1, n, md5(n::text)"
-                " FROM generate_series(1, 2000) n"
-            )
-        playbook.run({"citus_backup_now": "chat"}, name="citus_backup")
-        last["rows"] = chat_tables.contents(coordinator)
-    return last["rows"]
+def backed_up(base_backups, coordinator, backups):
+    """Create a restore point, and return the row count and checksum at that point."""
+    backups[coordinator.name].run("point")
+    return chat_tables.contents(coordinator)

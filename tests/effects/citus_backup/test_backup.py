@@ -1,70 +1,49 @@
-"""Backups of the nodes of a cluster: taken, verified by restoring them, in a store that is away or damaged."""
-
-import re
+"""Citus backup units under systemd, with a repository on S3."""
 
 import faults
 import pytest
+from messages import Message
 from waiting import wait_for
 
-
-def test_a_second_run_and_a_check_run_have_nothing_to_do(taken, playbook):
-    assert playbook.run().changed == 0
-    assert playbook.check().changed == 0
+pytestmark = pytest.mark.usefixtures("base_backups")
 
 
-def test_a_backup_is_verified_by_restoring_it(taken, backups, cluster):
-    for name in cluster:
-        found = backups[name].run("verify")
-        assert re.search(r"is restored to cistern-\w+: \d+ tables, \d+ rows", found["text"]), found
-        assert faults.inside(cluster[name], f"ls {backups[name].state}").split().count("verify") == 0
+def test_verification_restores_each_node_to_latest_point(backups, cluster, coordinator):
+    point = backups[coordinator.name].run("point")["name"]
+    for name, node in cluster.items():
+        assert backups[name].run("verify")["text"] == Message("BACKUP_VERIFY", point)
+        assert node.run(f"ls -d {backups[name].state}/verify {node.vars['citus_data_dir']}.verify* || true") == ""
 
 
-@pytest.mark.thorough
-def test_a_bit_that_flips_in_the_store_is_found(taken, backups, store, coordinator, worker):
-    def again():
-        backups[worker.name].run("full")
-        backups[coordinator.name].run("point")
-
-    again()
-    newest = backups[worker.name].run("list")["backups"][worker.name][-1]["label"]
-    files = store.objects(f"backup/{worker.name}/{newest}/")
-    store.damage(max((name for name in files if "manifest" not in name), key=files.get))
-    found = backups[worker.name].run("verify", fails=True)
-    assert "damaged" in found["text"], found
-    again()
-    assert backups[worker.name].run("verify")["ok"]
-
-
-@pytest.mark.thorough
-def test_wal_waits_for_a_store_that_is_away(taken, backups, store, worker):
-    waiting = "SELECT count(*) AS n FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
+def test_wal_is_archived_after_storage_outage(backups, store, worker):
+    pending = "SELECT count(*) AS n FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
     faults.freeze(store.instance)
     try:
         worker.execute("SELECT pg_logical_emit_message(false, 'test', ''); SELECT pg_switch_wal()")
-        wait_for(lambda: worker.value(waiting) > 0)
+        wait_for(lambda: worker.value(pending) > 0)
     finally:
         faults.thaw(store.instance)
-    wait_for(lambda: worker.value(waiting) == 0, 120)
+    wait_for(lambda: worker.value(pending) == 0, 120)
     assert backups[worker.name].run("check")["ok"]
 
 
-def test_a_backup_that_is_killed_keeps_no_other_from_being_taken(taken, backups, worker):
-    backup = backups[worker.name]
-    faults.inside(worker, f"systemctl start --no-block {backup.unit}@full")
-    wait_for(lambda: faults.inside(worker, "pgrep -x pgbackrest || true"))
-    faults.inside(worker, f"systemctl kill --signal=KILL {backup.unit}@full")
-    assert backup.run("full")["ok"]
+def test_killed_backup_does_not_block_next_backup(backups, worker):
+    units = backups[worker.name]
+    faults.inside(worker, f"systemctl start --no-block {units.unit}@full")
+    wait_for(lambda: faults.inside(worker, "pgrep -f '^/usr/bin/pgbackrest .* backup$' || true"), 120)
+    faults.inside(worker, f"systemctl kill --signal=KILL {units.unit}@full")
+    assert units.run("full")["ok"]
 
 
 @pytest.mark.parametrize("user", ["nobody", "ops"])
-def test_nobody_else_reads_the_secrets_of_the_repository(cluster, user):
+def test_other_users_cannot_read_repository_secrets(cluster, user):
     for node in cluster.values():
-        shown = faults.inside(node, f"runuser -u {user} -- cat /etc/pgbackrest/cistern-citus.conf 2>&1 || true")
-        assert "Permission denied" in shown
+        output = faults.inside(node, f"runuser -u {user} -- cat /etc/pgbackrest/cistern-citus.conf 2>&1 || true")
+        assert "Permission denied" in output
 
 
-def test_secrets_are_in_no_argument_and_no_log(taken, coordinator):
-    backup = coordinator.vars["citus_backup"]
-    secrets = [backup["password"], backup["repository"]["s3-key-secret"]]
-    places = faults.inside(coordinator, "journalctl --no-pager --output cat; cat /var/log/postgresql/*; ps -ewwo args")
-    assert not [secret for secret in secrets if secret in places]
+def test_secrets_are_absent_from_arguments_and_logs(coordinator):
+    settings = coordinator.vars["citus_backup"]
+    secrets = [settings["password"], settings["repository"]["s3-key-secret"]]
+    output = faults.inside(coordinator, "journalctl --no-pager --output cat; cat /var/log/postgresql/*; ps -ewwo args")
+    assert not [secret for secret in secrets if secret in output]

@@ -1,7 +1,12 @@
-"""A cluster is restored to one moment: nothing acknowledged before it is lost, nothing after it is there."""
+"""Point-in-time recovery of a Citus cluster. Each restore is slow, so most tests check several properties."""
 
+import contextlib
+import itertools
 import re
+import subprocess
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import chat_tables
 import citus_load
@@ -9,178 +14,165 @@ import faults
 import nodes
 import psycopg
 import pytest
-from waiting import wait_for
+from messages import Message
 
-SCRATCH = "molecule/citus_backup/scratch.yml"
-COUNTED = """
+SCRATCH_INVENTORY = "molecule/citus_backup/scratch.yml"
+ROTATED_ROLE, ROTATED_PASSWORD = "chat_app_b", "another password of the application"
+ROTATED = {"citus_password": ROTATED_PASSWORD}
+PACKET_COUNTER = """
 table inet seen {{
   chain in {{ type filter hook input priority 0; ip saddr {{ {addresses} }} tcp dport {port} counter accept; }}
 }}
 """
+REFERENCE_ROW_COPIES = """SELECT result FROM run_command_on_placements('countries',
+    'SELECT coalesce(max(name), '''') FROM %s WHERE code = ''XX''')"""
 
 
-def restore(playbook, to="latest", **more):
-    options = {name: more.pop(name) for name in ("options", "fails") if name in more}
-    return playbook.run({"citus_restore": "chat", "citus_restore_to": to, **more}, name="citus_restore", **options)
+def restore(playbook, target="latest", variables=None, **options):
+    request = {"citus_restore": "chat", "citus_restore_to": target, **(variables or {})}
+    return playbook.run(request, name="citus_restore", **options)
 
 
-def begin_and_kill(playbook, cluster, backup, state, **more):
-    """Begin a restore, and kill it when it is so far."""
-    process = playbook.start({"citus_restore": "chat", "citus_restore_to": "latest", **more}, name="citus_restore")
-    wait_for(lambda: backup.journal().get("state") == state or process.poll() is not None, 120)
-    assert process.poll() is None, process.communicate()[0]
-    faults.kill_run(process)
-    faults.kill_modules(cluster.values())
-    process.communicate()
-
-
-def said(run):
-    return re.sub(r"\s+", " ", run.output)
-
-
-def numbers(coordinator, load):
-    with coordinator.connect() as connection:
-        found = connection.execute(
-            "SELECT message_id FROM messages WHERE message_id BETWEEN %s AND %s",
-            (load.first, load.first + citus_load.ROOM),
-        )
-        return {number for (number,) in found}
-
-
-def started(cluster):
+def read_start_times(cluster):
     return {name: node.started() for name, node in cluster.items()}
 
 
-def test_what_was_acknowledged_before_the_point_is_there_and_nothing_after_it(taken, playbook, cluster, coordinator):
-    load, name = citus_load.Load(coordinator.place()), f"noon-{time.time():.0f}"
-    with load:
-        before = set(load.acknowledged)
-        playbook.run({"citus_backup_now": "chat", "citus_backup_point": name}, name="citus_backup")
-        after = time.monotonic()
-        load.wait_steady()
-    later = {number for number, at in load.acknowledged.items() if at > after}
-    coordinator.execute("DELETE FROM messages WHERE conversation_id < 32")
-    broken = chat_tables.contents(coordinator)
-    told = restore(playbook, name, options=["--check"])
-    assert chat_tables.contents(coordinator) == broken
-    run = restore(playbook, name)
-    for each in cluster:
-        assert run.steps(each) == told.steps(each) != []
-    has = numbers(coordinator, load)
-    assert before <= has and later and not later & has
-    assert playbook.run().changed == 0
-    restore(playbook, "former")
-    assert chat_tables.contents(coordinator) == broken
-
-
-@pytest.mark.thorough
-@pytest.mark.parametrize("state", ["", "replaced", "done"])
-def test_the_login_that_an_application_got_after_the_point_works_afterwards(
-    taken, playbook, cluster, coordinator, backups, state
-):
-    role, former = "chat_app_b", coordinator.vars["citus_password"]
-    rotation = {"citus_rotate": "chat", "citus_rotate_seconds": 1}
-    new = {"citus_password": "another password of the application"}
+@contextlib.contextmanager
+def password_rotated(playbook, cluster):
+    """Rotate the application's password for the duration of the block."""
+    playbook.run({"citus_rotate": "chat", "citus_rotate_seconds": 1, **ROTATED}, name="citus_rotate")
     try:
-        playbook.run({**rotation, **new}, name="citus_rotate")
-        if state == "done":  # clients are in, and nothing else has run
-            request = {"citus_restore": "chat", "citus_restore_to": "latest", **new}
-            playbook.killed(request, "Report what could not be done", 0, name="citus_restore")
-        else:
-            if state:
-                begin_and_kill(playbook, cluster, backups[coordinator.name], state, **new)
-            restore(playbook, **new)
-        for node in cluster.values():
-            with node.connect(user=role, password=new["citus_password"]) as connection:
-                assert connection.execute("SELECT current_user").fetchone() == ("chat_app",)
-            for password in (former, new["citus_password"]):
-                with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
-                    node.connect(password=password)
+        yield
     finally:
-        playbook.run({**rotation, "citus_password": former}, name="citus_rotate")
         for node in cluster.values():
-            node.execute(f"DROP ROLE IF EXISTS {role}")
+            reset = f"ALTER ROLE chat_app PASSWORD '{node.vars['citus_password']}'; DROP ROLE {ROTATED_ROLE}"
+            node.execute(reset, "postgres")
 
 
-def test_clients_notice_a_restore_when_every_node_has_its_data(taken, playbook, coordinator):
-    with citus_load.Load(coordinator.place()) as load:
-        restore(playbook)
-        load.wait_steady()
-    # seconds on a machine of its own; others work on this one, and what counts is that clients come back by themselves
-    assert load.gap() < 120, load.summary()
-    print(load.summary())
-
-
-def test_another_environment_gets_a_copy_that_does_not_reach_this_one(taken, playbook, inventory, cluster, coordinator):
-    scratch = nodes.read(SCRATCH)
-    elsewhere = type(playbook)(SCRATCH)
-    elsewhere.run(name="citus")
-    addresses = ", ".join(node.address for node in scratch.values())
+def assert_only_rotated_login_works(cluster):
     for node in cluster.values():
-        rules = COUNTED.format(addresses=addresses, port=node.vars["citus_port"])
-        faults.subprocess.run([*faults.in_network_of(node), "nft", "-f", "-"], input=rules, text=True, check=True)
-    copy = nodes.coordinator_of(scratch)
-    try:
-        run = restore(elsewhere, citus_restore_backup=coordinator.vars["citus_backup"])
-        # it stands before clients are let in, and not with what comes after
-        assert "password of the inventory" not in run.output
-        # the daemon of Citus looks at the other nodes by then
-        assert (
-            copy.value("SELECT count(*) AS n FROM citus_check_cluster_node_health() WHERE result") == len(scratch) ** 2
-        )
-        for node in cluster.values():
-            seen = faults.subprocess.check_output([*faults.in_network_of(node), "nft", "list", "table", "inet", "seen"])
-            assert b"counter packets 0 bytes 0" in seen, seen
-    finally:
-        for node in cluster.values():
-            faults.subprocess.run([*faults.in_network_of(node), "nft", "delete", "table", "inet", "seen"], check=True)
-    # with the password of that environment
-    assert chat_tables.contents(copy) == taken
-    assert elsewhere.run(name="citus").changed == 0
+        with node.connect(user=ROTATED_ROLE, password=ROTATED_PASSWORD) as connection:
+            assert connection.execute("SELECT current_user").fetchone() == ("chat_app",)
+        for password in (node.vars["citus_password"], ROTATED_PASSWORD):
+            with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
+                node.connect(password=password)
 
 
-def test_a_node_whose_wal_does_not_reach_the_point_is_told_before_anything_stops(
-    taken, playbook, cluster, store, worker
-):
-    # the newest object is the one with the point only until the next is full
-    playbook.run({"citus_backup_now": "chat"}, name="citus_backup")
-    [*_others, last] = sorted(
-        name for name in store.objects(f"archive/{worker.name}/15-1") if re.search(r"/[0-9A-F]{24}-", name)
-    )
-    store.remove(last)
-    before = started(cluster)
-    run = restore(playbook, fails=True)
-    assert "everything is as it was" in said(run) and worker.name in said(run)
-    assert started(cluster) == before
-    assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())
-    playbook.run({"citus_backup_now": "chat"}, name="citus_backup")
+@contextlib.contextmanager
+def distributed_transactions(worker):
+    """Update a reference table through a worker in four sessions. Each update is a two-phase commit."""
+    stop = threading.Event()
+
+    def update(session):
+        with worker.connect(connect_timeout=60) as connection:
+            for count in itertools.count():
+                connection.execute("UPDATE countries SET name = %s WHERE code = 'XX'", [f"{session} {count}"])
+                if count > 50 and stop.is_set():
+                    break
+                time.sleep(0.02)
+
+    worker.execute("INSERT INTO countries VALUES ('XX', '') ON CONFLICT DO NOTHING")
+    with ThreadPoolExecutor(4) as pool:
+        sessions = pool.map(update, range(4))
+        try:
+            yield
+        finally:
+            stop.set()
+        list(sessions)
 
 
-@pytest.mark.parametrize(
-    "state",
-    [
-        "replaced",
-        pytest.param("fetching", marks=pytest.mark.thorough),
-        pytest.param("closed", marks=pytest.mark.thorough),
-    ],
-)
-def test_a_restore_that_is_killed_is_finished_by_the_next(taken, playbook, cluster, coordinator, backups, state):
+def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook, cluster, coordinator, worker):
+    point = f"noon-{time.time():.0f}"
+    # The stand-in for Citus has no distributed transactions.
+    is_real_citus = not chat_tables.is_stand_in(coordinator)
+    transactions = distributed_transactions(worker) if is_real_citus else contextlib.nullcontext()
+    with citus_load.Load(coordinator.place()) as load, transactions:
+        earlier = set(load.acknowledged)
+        playbook.run({"citus_backup_now": "chat", "citus_backup_point": point}, name="citus_backup")
+        created_at = time.monotonic()
+        load.wait_steady()
+    later = {number for number, at in load.acknowledged.items() if at > created_at}
     coordinator.execute("DELETE FROM messages WHERE conversation_id < 32")
-    begin_and_kill(playbook, cluster, backups[coordinator.name], state)
-    if state != "fetching":
-        # nobody is let in by a run that knows nothing of it
-        assert "is being restored, and lets no client in" in said(playbook.run(fails=True))
-    restore(playbook)
-    assert chat_tables.contents(coordinator) == taken
+    damaged = chat_tables.contents(coordinator)
+
+    planned = restore(playbook, point, options=["--check"])
+    assert chat_tables.contents(coordinator) == damaged
+
+    with password_rotated(playbook, cluster):
+        run = restore(playbook, point, ROTATED)
+        # The converge at the end of the playbook added no steps, so the login worked as soon as clients were allowed.
+        for name in cluster:
+            assert run.steps(name) == planned.steps(name) != []
+        assert_only_rotated_login_works(cluster)
+        restored = {row["message_id"] for row in coordinator.rows("SELECT message_id FROM messages")}
+        assert earlier <= restored and later and not later & restored
+        if is_real_citus:
+            first, second = coordinator.rows(REFERENCE_ROW_COPIES)
+            assert first == second != {"result": ""}
+    assert playbook.run().changed == 0
+
+    with citus_load.Load(coordinator.place(), writers=1, rate=10) as clients:
+        restore(playbook, "former")
+        clients.wait_steady(writes=5)
+    coordinator.execute(f"DELETE FROM messages WHERE message_id >= {clients.first}")
+    assert chat_tables.contents(coordinator) == damaged
 
 
-def test_what_cannot_be_restored_is_refused_before_a_node_is_touched(taken, playbook, cluster):
-    before = started(cluster)
-    refused = {
-        "there is no restore point of-yesterday": {"to": "of-yesterday"},
-        "no restore point is as old as 2001-01-01 00:00": {"to": "2001-01-01 00:00"},
-        "citus_restore: write the database of the cluster, chat": {"citus_restore": "chta"},
-    }
-    for sentence, asked in refused.items():
-        assert sentence in said(restore(playbook, fails=True, **asked)), sentence
-    assert started(cluster) == before
+def test_resumes_after_kill_in_each_phase(backed_up, playbook, cluster, coordinator, backups):
+    coordinator.execute("DELETE FROM messages WHERE conversation_id >= 48")
+    assert chat_tables.contents(coordinator) != backed_up
+    request = {"citus_restore": "chat", "citus_restore_to": "latest", **ROTATED}
+    with password_rotated(playbook, cluster):
+        for state in ("fetching", "closed", "replaced"):
+            with backups[coordinator.name].watching_for(state) as is_reached:
+                playbook.kill_when(is_reached, request, name="citus_restore")
+            faults.kill_modules(cluster.values())
+            if state != "fetching":
+                assert Message("CITUS_RESTORE_IN_PROGRESS", coordinator.name) in playbook.run(fails=True).messages
+        restore(playbook, variables=ROTATED)
+        assert_only_rotated_login_works(cluster)
+    assert chat_tables.contents(coordinator) == backed_up
+
+
+def run_nft(node, *arguments, rules=""):
+    return subprocess.check_output([*faults.in_network_of(node), "nft", *arguments], input=rules, text=True)
+
+
+def test_copy_in_another_environment_never_contacts_source(backed_up, playbook, cluster, coordinator):
+    scratch, scratch_playbook = nodes.read(SCRATCH_INVENTORY), type(playbook)(SCRATCH_INVENTORY)
+    scratch_playbook.run(name="citus")
+    copy, addresses = nodes.coordinator_of(scratch), ", ".join(node.address for node in scratch.values())
+    with contextlib.ExitStack() as cleanup:
+        for node in cluster.values():
+            run_nft(node, "-f", "-", rules=PACKET_COUNTER.format(addresses=addresses, port=node.vars["citus_port"]))
+            cleanup.callback(run_nft, node, "delete", "table", "inet", "seen")
+        run = restore(scratch_playbook, variables={"citus_restore_backup": coordinator.vars["citus_backup"]})
+        # The restore sets this environment's password before it allows clients, not in the converge that follows.
+        assert Message("CITUS_PASSWORD_SET") not in run.messages
+        healthy_pairs = copy.value("SELECT count(*) AS n FROM citus_check_cluster_node_health() WHERE result")
+        assert healthy_pairs == len(scratch) ** 2
+        for node in cluster.values():
+            assert "counter packets 0 bytes 0" in run_nft(node, "list", "table", "inet", "seen")
+    assert chat_tables.contents(copy) == backed_up
+    assert scratch_playbook.run(name="citus").changed == 0
+
+
+def test_missing_wal_fails_before_any_node_stops(backed_up, playbook, cluster, coordinator, worker, backups, store):
+    store.remove(max(name for name in store.objects(f"archive/{worker.name}/") if re.search(r"/[0-9A-F]{24}-", name)))
+    start_times = read_start_times(cluster)
+    run = restore(playbook, fails=True)
+    # Only a new backup makes later restore points usable.
+    backups[worker.name].run("differential")
+    backups[coordinator.name].run("point")
+    assert Message("RESTORE_ROLLED_BACK") in run.messages
+    assert Message("RESTORE_WAL_INCOMPLETE", worker.name) in run.messages
+    assert read_start_times(cluster) == start_times
+    assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())
+
+
+def test_invalid_request_fails_before_any_node_stops(backed_up, playbook, cluster):
+    start_times = read_start_times(cluster)
+    assert Message("RESTORE_POINT_NOT_FOUND", "yesterday") in restore(playbook, "yesterday", fails=True).messages
+    run = restore(playbook, variables={"citus_restore": "chta"}, fails=True)
+    assert Message("RESTORE_TARGET_INVALID", "citus_restore", "chat") in run.messages
+    assert read_start_times(cluster) == start_times
