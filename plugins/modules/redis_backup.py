@@ -68,8 +68,7 @@ def main():
     found = _read(path)
     if found == before:
         module.fail_json(
-            msg=f"[BACKUP_RESULT_MISSING] No backup: {unit} ended and left no result; see journalctl -u {unit}",
-            steps=[],
+            msg=f"[BACKUP_JOB_NO_RESULT] No backup: {unit} ended and left no result; see journalctl -u {unit}", steps=[]
         )
     module.exit_json(changed=found["took"], steps=[found["text"]], took=found["took"], snapshot=found["snapshot"])
 

@@ -106,7 +106,11 @@ def run(module):
     have = observe(servers, params["deployment"]["me"], params["state"])
     if not acts(params["deployment"]["me"], have):
         hosts = redis_topology.names(params["deployment"])
-        why = f"{hosts.get(have['primary'], have['primary'])} is primary" if have["primary"] else have["why"]
+        why = (
+            f"[RESTORE_ON_OTHER_HOST] {hosts.get(have['primary'], have['primary'])} is primary"
+            if have["primary"]
+            else have["why"]
+        )
         module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
     # one that has begun goes on with what it meant, which need not be the latest any more
     meant = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None

@@ -148,7 +148,7 @@ def test_refuses_to_fill_local_disk(cache):
     client = cache.instance.redis()
     syncs = client.info("stats")["sync_full"]
     with faults.small_disk(cache.instance, cache.state, "200m"):
-        assert cache.run("take", fails=True)["text"] == Message("BACKUP_DISK_SPACE_LOW", f"{cache.state}/copy")
+        assert cache.run("take", fails=True)["text"] == Message("BACKUP_NO_SPACE", f"{cache.state}/copy")
         assert client.info("stats")["sync_full"] == syncs
         cache.idle()
 

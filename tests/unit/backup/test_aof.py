@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import aof, listing, take
+from messages import raises
 
 MANIFEST = (
     "file appendonly.aof.5.base.rdb seq 5 type b\nfile appendonly.aof.5.incr.aof seq 5 type i startoffset 265040595\n"
@@ -80,7 +81,7 @@ def test_a_rewrite_meanwhile_has_it_copied_anew(server, tmp_path, monkeypatch):
 
 def test_a_part_that_is_gone_meanwhile_has_it_copied_anew_until_nobody_waits_longer(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.base.rdb").unlink()
-    with pytest.raises(BackupFailed, match="again and again; see auto-aof-rewrite-percentage"):
+    with raises(BackupFailed, "BACKUP_AOF_UNSTABLE", "auto-aof-rewrite-percentage"):
         aof.copy(server["job"], str(tmp_path / "copy"))
 
 
@@ -91,13 +92,13 @@ def test_a_copy_is_checked_and_cut_by_the_tool_of_the_server(server, tmp_path):
     assert aof.cut(str(tmp_path), 1030.9) == "appendonly.aof"
     assert server["ran"][1:] == [[manifest], ["--truncate-to-timestamp", "1030", manifest]]
     server["fails"] = 1
-    with pytest.raises(Damaged, match="append-only file damaged: AOF is not valid"):
+    with raises(Damaged, "BACKUP_AOF_CORRUPT", "AOF is not valid"):
         aof.check(str(tmp_path))
 
 
 def test_a_backup_without_one_is_whole_and_cannot_be_cut(tmp_path):
     aof.check(str(tmp_path))
-    with pytest.raises(BackupFailed, match="has no append-only file"):
+    with raises(BackupFailed, "BACKUP_AOF_MISSING"):
         aof.cut(str(tmp_path), 1000)
 
 

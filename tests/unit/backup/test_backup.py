@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import job as 
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import LEFT, Job
 from ansible_collections.cistern.core.plugins.modules import redis_backup
+from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
@@ -42,9 +43,7 @@ def test_the_programs_can_be_loaded_without_a_library(tmp_path):
 @pytest.mark.parametrize("words", [[], ["redis"], ["redis", "destroy"], ["citus", "take"], ["take"]])
 def test_an_unknown_verb_is_told_which_there_are(monkeypatch, words):
     monkeypatch.setattr(sys, "argv", ["cistern.backup", *words])
-    with pytest.raises(
-        SystemExit, match=r"usage: python3 -m cistern.backup redis init\|take\|.* or citus stanza\|full"
-    ):
+    with pytest.raises(SystemExit, match=r"cistern.backup redis init\|take\|.* citus stanza\|full"):
         program.main()
 
 
@@ -105,7 +104,7 @@ def test_a_second_run_waits_and_gives_up(unit, monkeypatch):
     waited = []
     monkeypatch.setattr(jobs.time, "sleep", waited.append)
     job = jobs.read(Job)
-    with job.locked(), pytest.raises(BackupFailed, match="another run of this backup does not end"), job.locked():
+    with job.locked(), raises(BackupFailed, "BACKUP_LOCK_TIMEOUT"), job.locked():
         pass
     with job.locked():
         assert len(waited) <= 1
@@ -168,9 +167,9 @@ def test_a_run_that_fails_ends_with_one_sentence(unit, error, unreachable):
 
     with pytest.raises(SystemExit) as ended:
         jobs.run("verify", fail, Job)
-    assert ended.value.code == f"cache: verify: {error}"
+    assert ended.value.code == Message("BACKUP_FAILED", "cache", "verify", error)
     found = left(unit, "verify")
-    assert (found["ok"], found["text"], found["unreachable"]) == (False, str(error), unreachable)
+    assert (found["ok"], found["text"], found["unreachable"]) == (False, Message("BACKUP_FAILED", error), unreachable)
 
 
 # -- the module
@@ -220,7 +219,7 @@ def test_a_check_run_says_what_would_be_done_and_starts_nothing(asked):
     def start(*_words):
         raise AssertionError("is started")
 
-    steps = ["start backup@take.service: where the instance has the turn, a backup is taken"]
+    steps = [Message("BACKUP_CREATE", "backup@take.service")]
     assert asked(start, check_mode=True) == {"failed": False, "changed": True, "steps": steps}
 
 
@@ -231,14 +230,18 @@ def test_it_is_changed_where_the_instance_has_the_turn(asked, mine):
 
 
 def test_a_failure_is_the_sentence_of_the_program(asked):
-    found = asked(leaves("systemctl start failed: exit-code", ok=False, text="it is full", at=1))
-    assert found["failed"] and found["msg"] == "No backup: it is full. See journalctl -u backup@take.service"
+    found = asked(leaves("systemctl start failed: exit-code", ok=False, text="[BACKUP_REPOSITORY_FULL] full", at=1))
+    assert found["failed"] and found["msg"] == Message(
+        "BACKUP_REPOSITORY_FULL", "full", "journalctl -u backup@take.service"
+    )
     # what an earlier run left says nothing of this one
     found = asked(leaves("systemctl start failed: timeout"))
-    assert found["msg"] == "No backup: systemctl start failed: timeout. See journalctl -u backup@take.service"
+    assert found["msg"] == Message(
+        "BACKUP_FAILED", "systemctl start failed: timeout", "journalctl -u backup@take.service"
+    )
 
 
 def test_a_unit_that_leaves_nothing_new_has_failed(asked):
     assert asked(leaves(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
     found = asked(leaves())
-    assert found["failed"] and found["msg"].startswith("No backup: backup@take.service ended and left no result")
+    assert found["failed"] and found["msg"] == Message("BACKUP_JOB_NO_RESULT", "backup@take.service")

@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
+from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
@@ -95,27 +96,24 @@ def test_a_backup_is_meant_by_its_id_or_its_time(wanted, name):
 @pytest.mark.parametrize(
     ("wanted", "why"),
     [
-        ("aaaa", "there is no backup aaaa; the newest one is aaaa0003 of 2026-11-28 11:00:00 UTC"),
-        ("", "there is no backup ; the newest one is"),
-        ("yesterday", "there is no backup yesterday; the newest one is"),
-        ("2026-11-28", "there is no backup 2026-11-28; the newest one is"),
-        (
-            "2026-11-28 08:59:59",
-            "no backup is as old as 2026-11-28 08:59:59; the oldest one is of 2026-11-28 09:00:00 UTC",
-        ),
-        ("2026-11-31 08:00", "2026-11-31 08:00 is no time: "),
-        ("2026-11-28 25:00", "2026-11-28 25:00 is no time: "),
+        ("aaaa", Message("BACKUP_NOT_FOUND", "aaaa", "aaaa0003", "2026-11-28 11:00:00 UTC")),
+        ("", Message("BACKUP_NOT_FOUND", "aaaa0003")),
+        ("yesterday", Message("BACKUP_NOT_FOUND", "yesterday")),
+        ("2026-11-28", Message("BACKUP_NOT_FOUND", ["2026-11-28", "aaaa0003"])),
+        ("2026-11-28 08:59:59", Message("RESTORE_TIME_TOO_EARLY", "2026-11-28 08:59:59", "2026-11-28 09:00:00 UTC")),
+        ("2026-11-31 08:00", Message("RESTORE_TIME_INVALID", "2026-11-31 08:00")),
+        ("2026-11-28 25:00", Message("RESTORE_TIME_INVALID", "2026-11-28 25:00")),
     ],
 )
 def test_what_is_meant_by_nobody_is_told(wanted, why):
     with pytest.raises(BackupFailed) as raised:
         listing.chosen(FOUND, wanted)
-    assert str(raised.value).startswith(why)
+    assert raised.value == why
 
 
 @pytest.mark.parametrize("found", [[], [each for each in FOUND if each["kept"]]])
 def test_a_repository_without_a_backup_has_none_to_mean(found):
-    with pytest.raises(BackupFailed, match="the repository has no backup of this deployment"):
+    with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         listing.chosen(found, "latest")
 
 
@@ -127,5 +125,5 @@ def test_a_list_has_all_and_the_one_that_is_meant(wanted, name):
         locked=contextlib.nullcontext, request=lambda: {"from": wanted}, source=lambda _request: (restic, "cache")
     )
     found = listing.main(job)
-    assert found["text"] == "1 backups" and [each["id"] for each in found["snapshots"]] == ["aaaa0003"]
+    assert found["text"] == Message("BACKUP_LIST", 1) and [each["id"] for each in found["snapshots"]] == ["aaaa0003"]
     assert (found["snapshot"] or {}).get("id") == name

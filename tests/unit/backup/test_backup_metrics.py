@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics, rdb, samples, take
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import Election
+from messages import Message
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 NEWEST = {"id": "2", "at": NOON, "keys": 70, "bytes": 900, "verified": 0, "kept": False}
@@ -153,12 +154,12 @@ def test_the_slowest_answer_while_a_server_was_copied_is_reported(tmp_path, monk
     ):
         monkeypatch.setattr(where, name, stand_in)
     job = Job(tmp_path)
-    assert take.main(job)["text"].startswith("1 keys of redis2 (replica), 9 bytes, in 0.") and job.cleaned == 1
+    assert take.main(job)["text"] == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
     assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
     assert not (tmp_path / "copy").exists()
     # where another has the turn, what was measured last stays
-    monkeypatch.setattr(take, "_whose", lambda _job: Election(False, "primary", "a replica is walked"))
-    assert take.main(job)["text"] == "nothing to do here: a replica is walked" and "worst" not in runs[1]
+    monkeypatch.setattr(take, "_whose", lambda _job: Election(False, "primary", "not elected"))
+    assert take.main(job)["text"] == Message("BACKUP_SKIPPED", "not elected") and "worst" not in runs[1]
 
 
 # -- from one to the next

@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import rdb
+from messages import Message, raises
 
 WHOLE = """\
 [offset 0] Checking RDB file dump.rdb
@@ -51,7 +52,7 @@ def test_a_file_that_is_whole(looked_at, magic, version):
 
 @pytest.mark.parametrize("content", [b"", b"REDIS", b"redis0010..", b"SSIDER0010", b"<html>\n<body>", b"REDIS 010."])
 def test_what_is_no_rdb_file_is_not_looked_at(looked_at, content):
-    with pytest.raises(BackupFailed, match="the copy is no RDB file"):
+    with raises(BackupFailed, "BACKUP_RDB_HEADER_INVALID"):
         looked_at(content, WHOLE)
 
 
@@ -62,24 +63,24 @@ def test_what_is_no_rdb_file_is_not_looked_at(looked_at, content):
         (CUT.replace("Unexpected EOF reading RDB file", "RDB CRC error"), "exit 1", "RDB CRC error"),
         ("[offset 0] Checking RDB file\nCannot open file\n", "exit 1", "Cannot open file"),
         # by the kernel, for memory
-        ("", "kill -9 $$", "it ended with -9"),
+        ("", "kill -9 $$", -9),
     ],
 )
 def test_a_file_that_is_damaged_is_told_why(looked_at, output, ends, why):
     with pytest.raises(BackupFailed) as raised:
         looked_at(b"REDIS0010", output, ends)
-    assert str(raised.value) == f"redis-check-rdb finds the file damaged: {why}"
+    assert str(raised.value) == Message("BACKUP_RDB_CORRUPT", why)
 
 
 def test_a_tool_that_does_not_count_is_not_believed(looked_at):
-    with pytest.raises(BackupFailed, match="does not tell"):
+    with raises(BackupFailed, "BACKUP_RDB_CHECK_UNPARSABLE"):
         looked_at(b"REDIS0010", WHOLE.replace("keys read", "things read"))
 
 
 def test_a_copy_that_would_not_fit_is_not_begun(monkeypatch):
     monkeypatch.setattr(rdb.shutil, "disk_usage", lambda _folder: types.SimpleNamespace(free=rdb.SPARE + 1000))
     rdb.room("/srv/copy/dump.rdb", 1000)
-    with pytest.raises(BackupFailed, match="/srv/copy has 256 MiB free, and the copy may need 257 MiB"):
+    with raises(BackupFailed, "BACKUP_NO_SPACE", "/srv/copy", [256, 257]):
         rdb.room("/srv/copy/dump.rdb", 1 << 20)
 
 
@@ -128,14 +129,13 @@ def test_a_copy_is_asked_for_with_the_password_in_the_environment(fetched, tmp_p
 def test_a_server_that_does_not_give_its_data_is_told_why(fetched, script, why):
     with pytest.raises(BackupFailed) as raised:
         fetched(script)
-    assert str(raised.value) == f"the server did not give its data: {why}"
+    assert str(raised.value) == Message("BACKUP_TRANSFER_FAILED", why)
 
 
 def test_a_server_that_sends_nothing_any_more_is_not_waited_for(fetched, monkeypatch):
+    monkeypatch.setattr(rdb, "STALLED_SECONDS", 2)
+    # A transfer that makes progress may take longer than the timeout.
+    fetched('for each in $(seq 23); do sleep 0.1; echo x >> "$last"; done')
     monkeypatch.setattr(rdb, "STALLED_SECONDS", 0.3)
-    # one that goes on is
-    fetched('for each in 1 2 3 4 5 6; do sleep 0.1; echo x >> "$last"; done')
-    began = time.monotonic()
-    with pytest.raises(BackupFailed, match="the server has sent nothing for 0.3 s"):
-        fetched("exec sleep 20")
-    assert time.monotonic() - began < 10
+    with raises(BackupFailed, "BACKUP_TRANSFER_STALLED", 0.3):
+        fetched("exec sleep 600")

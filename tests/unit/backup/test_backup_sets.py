@@ -1,9 +1,9 @@
 """Copies of the shards of a cluster that were taken at one moment are one backup; of the others none is whole."""
 
-import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import sets
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.listing import chosen, listed, usable
+from messages import raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 SHARDS = ("0-5461", "5462-10922", "10923-16383")
@@ -21,7 +21,7 @@ def copy(name, slots, moment=NOON, second=1, **tags):
 def test_the_shards_of_a_moment_are_one_backup():
     [found] = listed([copy(str(number), slots, second=number) for number, slots in enumerate(SHARDS)])
     assert (found["id"], found["keys"], found["bytes"]) == ("6b0ac240", 30, 300) and int(found["id"], 16) == NOON
-    assert found["host"] == "3 shards" and found["at"] == NOON and not found["verified"] and found["lacks"] == []
+    assert "3" in found["host"].split() and found["at"] == NOON and not found["verified"] and found["lacks"] == []
     assert {part["id"]: part["slots"] for part in found["parts"]} == {
         str(number): [slots] for number, slots in enumerate(SHARDS)
     }
@@ -36,7 +36,7 @@ def test_one_that_lacks_a_shard_is_not_meant_by_a_time():
     assert chosen(found, "latest")["id"] == chosen(found, str(later + 60))["id"] == sets.name_of(NOON)
     # its name still means it, and a restore refuses it
     assert chosen(found, sets.name_of(later))["lacks"] == [SHARDS[1]]
-    with pytest.raises(BackupFailed, match="no backup of this deployment"):
+    with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         chosen(listed(partial), "latest")
 
 

@@ -5,6 +5,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import shards
+from messages import Message, raises
 
 NODES = [{"host": f"feed{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2, 3, 4)]
 # feed1 and feed2 are primaries, feed3 and feed4 their replicas
@@ -86,17 +87,17 @@ def test_a_replica_without_its_primary_waits_for_the_failover(world):
     lost = {"role": "slave", "master_link_status": "down", "master_host": "192.0.2.11", "master_port": 6379}
     world.roles[3] = lost
     found = elected(world, 3)
-    assert not found.mine and "no link to its primary" in found.why and 60 <= world.slept <= 62
+    assert (found.mine, found.role) == (False, "replica") and 60 <= world.slept <= 62
 
 
 def test_a_node_without_slots_has_nothing_to_copy(world):
     world.slots = {1: "", 2: "0-16383"}
-    assert elected(world, 1) == (False, "primary", "feed1 serves no slots")
+    assert elected(world, 1) == (False, "primary", Message("BACKUP_SHARD_HAS_NO_SLOTS", "feed1"))
 
 
 def test_a_copy_waits_until_no_slot_is_on_its_way_at_any_node(world):
     world.marks = {2: "[9000->-id1]"}
-    with pytest.raises(BackupFailed, match="slots are on their way at feed2, and a copy could lack their keys"):
+    with raises(BackupFailed, "BACKUP_SLOTS_MIGRATING", "feed2"):
         shards.at_rest(job(3))
     assert 900 <= world.slept < 910
     # who is gone has its marks no more, once its replica has taken over
@@ -120,7 +121,7 @@ def test_a_copy_is_made_anew_where_a_slot_has_moved_meanwhile(world):
         copies.append(len(copies))
         world.slots = {1: f"0-{len(copies)}", 2: f"{len(copies) + 1}-16383"}
 
-    with pytest.raises(BackupFailed, match="during each of 3 copies"):
+    with raises(BackupFailed, "BACKUP_SLOTS_MOVED", 3):
         shards.copied_at_rest(job(3), world.client(3), moving)
 
 
@@ -129,7 +130,7 @@ def test_a_node_that_lets_nobody_in_is_told(world, monkeypatch):
         raise shards.redis.AuthenticationError("WRONGPASS")
 
     monkeypatch.setattr(shards.connection, "connect", refuse)
-    with pytest.raises(BackupFailed, match="feed1 does not let the backups of its cluster in; run playbooks/redis.yml"):
+    with raises(BackupFailed, "BACKUP_NODE_AUTH_FAILED", "feed1", "playbooks/redis.yml"):
         shards.observe(job(3))
 
 
@@ -137,5 +138,5 @@ def test_the_way_back_is_made_of_all_primaries(world):
     assert [node["host"] for node in shards.primaries(job(3))] == ["feed1", "feed2"]
     strange = job(3)
     strange.nodes = [NODES[0], NODES[2]]
-    with pytest.raises(BackupFailed, match="a server that the deployment does not name serves slots"):
+    with raises(BackupFailed, "BACKUP_UNKNOWN_NODE"):
         shards.primaries(strange)

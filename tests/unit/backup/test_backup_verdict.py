@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import verify
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import Election
+from messages import Message, raises
 
 
 @pytest.fixture
@@ -27,7 +28,7 @@ def run(monkeypatch, tmp_path):
 
         client = types.SimpleNamespace(info=lambda _section: {})
         monkeypatch.setattr(verify.take, "connect", lambda _job: lambda _number: client)
-        monkeypatch.setattr(verify, "elect", lambda *_: Election(mine, "replica", "another is walked"))
+        monkeypatch.setattr(verify, "elect", lambda *_: Election(mine, "replica", "not elected"))
         monkeypatch.setattr(verify, "_verify", compare)
         monkeypatch.setattr(verify.metrics, "report", lambda _job, **facts: reported.append(facts) or {"id": "1"})
         try:
@@ -46,7 +47,7 @@ def test_a_verdict_is_reported_where_the_instance_has_the_turn(run):
     assert verdict["ok"] is True and verdict["at"] <= time.time() and 0 <= verdict["seconds"] < 60
     assert reached == {"reachable": True}
     found, verdict, _reached = run(False)
-    assert found["text"] == "nothing to do here: another is walked" and found["took"] is False and verdict is None
+    assert found["text"] == Message("BACKUP_SKIPPED", "not elected") and found["took"] is False and verdict is None
 
 
 @pytest.mark.parametrize(
@@ -68,12 +69,7 @@ def test_only_what_is_damaged_is_called_so(run, error, is_verdict, reachable):
 
 @pytest.mark.parametrize(
     ("found", "why"),
-    [
-        ({}, None),
-        ({"keys": 6}, "backup 1 has 6 keys, and had 7 when it was taken"),
-        ({"bytes": 899}, "backup 1 has 899 bytes, and had 900 when it was taken"),
-        ({"rdb": 11}, "backup 1 has 11 rdb, and had 10 when it was taken"),
-    ],
+    [({}, None), ({"keys": 6}, [6, "keys", 7]), ({"bytes": 899}, [899, "bytes", 900]), ({"rdb": 11}, [11, "rdb", 10])],
 )
 def test_what_is_restored_is_what_was_stored(monkeypatch, tmp_path, found, why):
     noted_then = {"keys": 7, "bytes": 900, "rdb": 10, "expires": 1}
@@ -87,7 +83,7 @@ def test_what_is_restored_is_what_was_stored(monkeypatch, tmp_path, found, why):
     monkeypatch.setattr(verify.rdb, "room", lambda path, size: expected.append((path, size)))
     monkeypatch.setattr(verify.rdb, "check", lambda path: {**noted_then, **found, "path": path})
     restic = types.SimpleNamespace(call=restore)
-    before = contextlib.nullcontext() if why is None else pytest.raises(Damaged, match=why)
+    before = contextlib.nullcontext() if why is None else raises(Damaged, "BACKUP_MANIFEST_MISMATCH", 1, why)
     with before:
         assert verify.restored(restic, {"id": "1", "bytes": 900}, str(tmp_path / "verify")) == noted_then
     assert expected == [(str(tmp_path / "verify/dump.rdb"), 900)]
@@ -120,4 +116,4 @@ def test_the_one_that_was_verified_last_is_marked_alone(monkeypatch, capsys):
     # one that only takes more keeps no mark
     restic.call = refuse
     verify._mark(job, snapshots, "3")
-    assert "told by this host alone: the repository refuses it" in capsys.readouterr().out
+    assert capsys.readouterr().out == Message("BACKUP_TAG_FAILED", "the repository refuses it")

@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import samples, verify
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
+from messages import Message
 
 # -- samples
 
@@ -137,8 +138,8 @@ def manifest(count=1000, after=None, sample=(), **more):
         ((990, 10), []),
         # before 7.0 nobody says
         ((None, 0), []),
-        ((990, 9), ["990 keys are loaded and 9 had expired, of 1000"]),
-        ((1001, 0), ["1001 keys are loaded and 0 had expired, of 1000"]),
+        ((990, 9), [Message("BACKUP_KEY_COUNT_MISMATCH", [990, 9, 1000])]),
+        ((1001, 0), [Message("BACKUP_KEY_COUNT_MISMATCH", [1001, 0, 1000])]),
     ],
 )
 def test_each_key_is_loaded_or_had_expired(loaded, sentences):
@@ -150,19 +151,19 @@ def test_each_key_is_loaded_or_had_expired(loaded, sentences):
     [
         # a twentieth, and a hundred
         (850, {}, []),
-        (849, {}, ["database 0 has 849 keys, and had 1000 to 1000"]),
+        (849, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 849, 1000, 1000])]),
         (1150, {}, []),
-        (1151, {}, ["database 0 has 1151 keys, and had 1000 to 1000"]),
+        (1151, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 1151, 1000, 1000])]),
         # what may expire before it is loaded
         (550, {"expires": 300}, []),
-        (549, {"expires": 300}, ["database 0 has 549 keys, and had 1000 to 1000"]),
+        (549, {"expires": 300}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 549, 1000, 1000])]),
         # the copy was made between the two
         (1700, {"after": 2000}, []),
         (800, {"after": 2000}, []),
-        (799, {"after": 2000}, ["database 0 has 799 keys, and had 1000 to 2000"]),
+        (799, {"after": 2000}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 799, 1000, 2000])]),
         (2200, {"after": 2000}, []),
-        (2201, {"after": 2000}, ["database 0 has 2201 keys, and had 1000 to 2000"]),
-        (0, {}, ["database 0 has 0 keys, and had 1000 to 1000"]),
+        (2201, {"after": 2000}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 2201, 1000, 2000])]),
+        (0, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 0, 1000, 1000])]),
     ],
 )
 def test_counts_are_what_they_were_but_for_what_came_and_went(has, told, sentences):
@@ -171,7 +172,9 @@ def test_counts_are_what_they_were_but_for_what_came_and_went(has, told, sentenc
 
 def test_a_database_that_nobody_noted_is_told():
     server = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 1000}, "db5": {"keys": 101}})
-    assert list(verify.differences(Shadow({0: server}), manifest())) == ["database 5 has 101 keys, and had 0 to 0"]
+    assert list(verify.differences(Shadow({0: server}), manifest())) == [
+        Message("BACKUP_DATABASE_SIZE_MISMATCH", [5, 101, 0, 0])
+    ]
 
 
 def noted(keys):
@@ -186,13 +189,13 @@ def test_values_are_what_they_were():
     has = {**was, b"a": (b"y", None), b"b": (b"x", None)}
     del has[b"c"]
     [sentence] = verify.differences(Shadow({0: Server(has, 1000)}), manifest(sample=sample))
-    assert sentence.startswith("3 of 4 values are others than they were: ") and "a (db 0)" in sentence
+    assert sentence == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
 
 
 def test_a_key_that_has_expired_is_no_difference():
     sample = noted({b"a": (b"x", 1), b"b": (b"x", 10)})
     [sentence] = verify.differences(Shadow({0: Server(count=1000)}), manifest(sample=sample))
-    assert sentence == "1 of 2 values are others than they were: b (db 0)"
+    assert sentence == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
 
 
 def test_another_version_may_spell_values_otherwise():

@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from backup_jobs import Job
+from messages import Message, raises
 from stanzas import Repository
 
 
@@ -42,7 +43,7 @@ def test_the_coordinator_asks_itself(tmp_path, coordinator):
 def test_a_node_is_backed_up_where_the_coordinator_is_gone(tmp_path, coordinator):
     coordinator.answers = []
     with nodes.alone(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
-        assert note == "the coordinator did not answer: no route to host"
+        assert note == Message("BACKUP_COORDINATOR_UNREACHABLE", "no route to host")
 
 
 def test_a_backup_that_fails_is_not_taken_for_a_coordinator_that_is_gone(tmp_path, coordinator):
@@ -53,7 +54,7 @@ def test_a_backup_that_fails_is_not_taken_for_a_coordinator_that_is_gone(tmp_pat
 def test_a_node_does_not_wait_for_ever(tmp_path, coordinator, monkeypatch):
     monkeypatch.setattr(nodes, "ALONE_SECONDS", -1)
     coordinator.answers = [False]
-    with pytest.raises(BackupFailed, match="the backup of another node does not end"):
+    with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):
         nodes.alone(Job(tmp_path, Repository("db1"))).__enter__()
 
 
@@ -63,5 +64,5 @@ def test_all_nodes_answer_or_the_one_is_named_that_does_not(monkeypatch):
     monkeypatch.setattr(nodes.client, "rows", lambda *_words: rows)
     assert nodes.on_all(None, "SELECT") == {("10.0.0.2", 5432): (1, {"a": 1})}
     rows[0] = {**row, "success": False, "result": "connection\nrefused"}
-    with pytest.raises(BackupFailed, match=r"^10\.0\.0\.2 5432 does not answer: connection refused$"):
+    with raises(BackupFailed, "BACKUP_NODE_UNREACHABLE", "10.0.0.2 5432", "connection refused"):
         nodes.on_all(None, "SELECT")

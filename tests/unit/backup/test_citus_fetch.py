@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch, nodes, trial, verify
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
 from backup_jobs import Job
+from messages import Message, raises
 from stanzas import NOON, Repository, backup, stanza
 
 FULL, LATER = backup("20261128-120000F"), backup("20261129-120000F", at=NOON + 86400, lsn="0/6000100")
@@ -70,19 +71,19 @@ def test_the_module_gets_what_was_counted(tmp_path, tried, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
-    assert fetch.main(job) == {"text": "noon is restored: 2 tables, 9 rows", **COUNTED}
+    assert fetch.main(job) == {"text": Message("RESTORE_FETCH", "noon", [2, 9]), **COUNTED}
 
 
 @pytest.mark.parametrize(
     ("counted", "why"),
     [
-        ({"group": 2}, "what was restored is node group 2, and this is to be 1"),
-        ({"missing": ["messages_102008", "messages_102009"]}, "lacks 2 shards of this node, such as messages_102008, "),
+        ({"group": 2}, ("RESTORE_WRONG_NODE_GROUP", [2, 1])),
+        ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
 def test_what_is_not_this_node_or_not_whole_is_refused(tmp_path, tried, counted, why):
     tried.counted.update(counted)
-    with pytest.raises(BackupFailed, match=why):
+    with raises(BackupFailed, *why):
         fetch.restored(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
     assert tried.settled is None
 
@@ -135,22 +136,22 @@ def verified(tmp_path, tried, monkeypatch):
 
 def test_the_newest_backup_is_restored_that_a_point_follows(verified):
     text, words = verified([("noon", "0/4000000")])
-    assert text.startswith("20261128-120000F is restored to noon: 2 tables, 9 rows, in ")
+    assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
     assert (run := verified.job.remembered()["verify"])["ok"] is True and run["verified"] == run["at"]
 
 
 def test_where_no_point_follows_a_backup_it_is_restored_to_its_end(verified):
     text, words = verified()
-    assert text.startswith("20261129-120000F is restored: ") and "--type=immediate" in words
+    assert text == Message("BACKUP_VERIFY", "20261129-120000F") and "noon" not in text and "--type=immediate" in words
 
 
 @pytest.mark.parametrize(
     ("options", "why"),
-    [({"backups": ()}, "there is no backup of this node yet"), ({"free": 1 << 30}, "make room, or write verify: ''")],
+    [({"backups": ()}, ["BACKUP_REPOSITORY_EMPTY"]), ({"free": 1 << 30}, ["BACKUP_NO_SPACE", 1024, "citus_backup"])],
 )
 def test_what_could_not_be_tried_is_told(verified, options, why):
-    with pytest.raises(BackupFailed, match=why):
+    with raises(BackupFailed, *why):
         verified(**options)
 
 
@@ -170,17 +171,20 @@ def test_a_backup_that_nobody_reached_is_not_said_to_be_damaged(verified, error,
 @pytest.mark.parametrize(
     ("log", "why"),
     [
-        ("LOG:  starting\nFATAL:  recovery ended before configured recovery target was reached\n", "the WAL in the "),
+        (
+            "LOG:  starting\nFATAL:  recovery ended before configured recovery target was reached\n",
+            Message("RESTORE_WAL_INCOMPLETE"),
+        ),
         (
             'FATAL:  could not open file "x"\nFATAL:  the database system is starting up\n',
-            'the restored server ended: could not open file "x"',
+            Message("RESTORE_TEMPORARY_SERVER_FAILED", 'could not open file "x"'),
         ),
-        ("", "the restored server ended: it says nothing"),
+        ("", Message("RESTORE_TEMPORARY_SERVER_FAILED")),
     ],
 )
 def test_why_a_restored_server_ended(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
-    assert trial._reason(tmp_path / "log").startswith(why)
+    assert trial._reason(tmp_path / "log") == why
 
 
 def test_a_restored_server_gets_the_limits_of_before(monkeypatch):

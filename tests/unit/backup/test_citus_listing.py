@@ -5,6 +5,7 @@ import json
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import listing, reach
 from backup_jobs import Job
+from messages import Message
 from stanzas import NOON, Repository, backup, stanza
 
 FULL = backup("20261128-120000F")
@@ -36,7 +37,7 @@ def test_the_list_is_that_of_the_repository(tmp_path):
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(listing.PgBackRest, "info", lambda _self: {"db1": stanza("db1", FULL)})
         found = listing.main(job)
-    assert (found["text"], found["points"], len(found["backups"]["db1"])) == ("0 restore points", [], 1)
+    assert (found["text"], found["points"], len(found["backups"]["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 
 
 def test_the_repository_of_another_cluster_is_there_for_the_run_alone(tmp_path, monkeypatch):

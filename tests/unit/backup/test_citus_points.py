@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import n
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from backup_jobs import Job
+from messages import Message, codes_in, raises
 from stanzas import Repository, backup, stanza
 
 ONE, TWO, THREE = (f"10.0.0.{number}" for number in (1, 2, 3))
@@ -84,7 +85,7 @@ def notes(job):
 def test_a_point_is_noted_with_what_a_restore_has_to_know(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL, backup("20261128-180000D"))))
     ask(job, name="noon")
-    assert point.main(job)["text"].startswith("restore point noon on 2 nodes in ")
+    assert point.main(job)["text"] == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
     # the place in the WAL is one that is surely before it
     assert cluster.done == ["look", "create noon", "switch", "wait"]
     [record], labels = notes(job)[0].values(), notes(job)[1]
@@ -102,14 +103,14 @@ def test_a_point_counts_when_the_wal_of_all_nodes_has_arrived(tmp_path, cluster,
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
     cluster.waits = ["000000030000000000000005"]
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
-    with pytest.raises(BackupFailed, match=f"the WAL of {ONE} and {TWO} does not get into the repository"):
+    with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
     assert job.remembered()["point"]["ok"] is False and notes(job)[0] == {}
 
 
 def test_a_node_that_has_no_backup_keeps_a_point_from_being_made(tmp_path, cluster):
     cluster.nodes[(THREE, 5432)] = 2
-    with pytest.raises(BackupFailed, match=f"the inventory has no {THREE} 5432, which the cluster has"):
+    with raises(BackupFailed, "BACKUP_UNKNOWN_NODE", THREE, 5432):
         point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
     assert cluster.done == ["look"]
 
@@ -119,7 +120,7 @@ def test_a_point_that_has_to_wait_for_a_backup_is_noted_by_the_next(tmp_path, cl
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL), annotate=locked))
     ask(job, name="noon")
-    assert point.main(job)["text"].endswith("; it is listed when the backup has ended that is being taken")
+    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"])
     assert list(job.remembered()["points"]) == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert point.annotate(job) is True and list(notes(job)[0]) == ["noon"] and job.remembered()["points"] == {}
@@ -129,7 +130,7 @@ def test_a_point_that_has_to_wait_for_a_backup_is_noted_by_the_next(tmp_path, cl
 
 def test_a_point_before_the_first_backup_is_noted_with_that(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
-    assert "it is listed when" in point.main(job)["text"] and len(job.remembered()["points"]) == 1
+    assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.remembered()["points"]) == 1
 
 
 # -- its name
@@ -141,7 +142,7 @@ def test_a_point_before_the_first_backup_is_noted_with_that(tmp_path, cluster):
 def test_a_name_that_nobody_could_restore_to_is_refused(tmp_path, cluster, name):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     ask(job, name=name)
-    with pytest.raises(BackupFailed, match="is no name of a restore point"):
+    with raises(BackupFailed, "BACKUP_POINT_NAME_INVALID"):
         point.main(job)
     assert cluster.done == []
 
@@ -153,7 +154,7 @@ def test_a_name_is_used_once(tmp_path, cluster):
         cluster.done = []
         ask(job, name=name)
         if name == "noon":
-            with pytest.raises(BackupFailed, match="there is a restore point noon; write another name"):
+            with raises(BackupFailed, "BACKUP_POINT_EXISTS", "noon"):
                 point.main(job)
             assert cluster.done == []
         else:
@@ -165,9 +166,9 @@ def test_a_name_is_used_up_by_a_run_that_failed(tmp_path, cluster, monkeypatch):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
     cluster.waits = ["000000030000000000000005"]
-    for why in ("does not get into the repository", "there is a restore point noon"):
+    for code in ("BACKUP_WAL_ARCHIVE_TIMEOUT", "BACKUP_POINT_EXISTS"):
         ask(job, name="noon")
-        with pytest.raises(BackupFailed, match=why):
+        with raises(BackupFailed, code):
             point.main(job)
 
 

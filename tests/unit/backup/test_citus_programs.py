@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from backup_jobs import Job
+from messages import Message, raises
 from stanzas import NOON, Repository, backup
 from stanzas import stanza as stanza_of
 
@@ -40,7 +41,7 @@ def commands(job):
 
 def test_a_node_gets_its_place_and_sends_its_wal(tmp_path):
     job = Job(tmp_path, Repository("db1"))
-    assert stanza.main(job)["text"] == "s3:backups/chat takes the WAL of db1"
+    assert stanza.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "s3:backups/chat", "db1")
     assert commands(job) == ["stanza-create", "check"]
 
 
@@ -48,13 +49,13 @@ def test_a_node_gets_its_place_and_sends_its_wal(tmp_path):
     ("fails", "text"),
     [
         # archive_mode is not on before that
-        ({"check": failure(stanza.NO_ARCHIVE)}, "takes the WAL of db1 when its server has restarted"),
+        ({"check": failure(stanza.NO_ARCHIVE)}, Message("BACKUP_ARCHIVING_NEEDS_RESTART", "db1")),
         # so there is one
-        ({"stanza_create": failure(LOCKED)}, "takes the WAL of db1"),
+        ({"stanza_create": failure(LOCKED)}, Message("BACKUP_WAL_ARCHIVING_OK", "db1")),
     ],
 )
 def test_what_is_no_failure_of_a_place(tmp_path, fails, text):
-    assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"].endswith(text)
+    assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"] == text
 
 
 @pytest.mark.parametrize("fails", [{"stanza_create": failure(32)}, {"check": failure(82)}, {"stanza_create": AWAY}])
@@ -69,7 +70,7 @@ def test_a_node_without_a_place_fails_and_is_reported(tmp_path, fails):
 def test_backups_of_another_cluster_are_no_place_unless_they_were_restored(tmp_path):
     repository = Repository("db1", stanza_create=OtherCluster("it has others"))
     job = Job(tmp_path, repository)
-    with pytest.raises(BackupFailed, match="--config=/etc/x.conf --stanza=db1 stanza-upgrade"):
+    with raises(BackupFailed, "BACKUP_STANZA_MISMATCH", "--config=/etc/x.conf --stanza=db1 stanza-upgrade"):
         stanza.main(job)
     assert commands(job) == ["stanza-create"]
     (tmp_path / "state/request.json").write_text('{"upgrade": true}', "utf-8")
@@ -85,14 +86,14 @@ def test_a_backup_is_taken_and_told(tmp_path, verb, kind):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), verb)
     found = take.main(job)
     assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}")
-    assert found["label"] == FULL["label"] and found["text"].startswith("db1 is backed up, 22 MiB as 20261128-120000F")
+    assert found["label"] == FULL["label"] and found["text"] == Message("BACKUP_CREATE", "db1", 22, "20261128-120000F")
     assert job.remembered()["run"]["ok"] is True
 
 
 def test_why_it_did_not_wait_for_others_is_told(tmp_path, monkeypatch):
     monkeypatch.setattr(nodes, "alone", lambda _job: contextlib.nullcontext("the coordinator did not answer"))
     found = take.main(Job(tmp_path, Repository("db1", stanza_of("db1", FULL))))
-    assert found["text"].endswith(" s; the coordinator did not answer")
+    assert found["text"] == Message("BACKUP_CREATE", "the coordinator did not answer")
 
 
 @pytest.mark.parametrize("error", [AWAY, BackupFailed("the repository is full")])
@@ -117,7 +118,7 @@ def test_a_backup_that_nobody_could_look_at_is_not_taken_for_the_one_before(tmp_
 
 def test_pages_with_a_wrong_checksum_are_a_failure(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", {**FULL, "error": True})))
-    with pytest.raises(Damaged, match="20261128-120000F is taken, and has pages whose checksum is wrong"):
+    with raises(Damaged, "BACKUP_PAGE_CHECKSUM_ERRORS", "20261128-120000F"):
         take.main(job)
     assert job.remembered()["run"]["ok"] is False
 
@@ -128,7 +129,7 @@ def test_pages_with_a_wrong_checksum_are_a_failure(tmp_path):
 def test_wal_that_arrives_is_reported(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), "check")
     job.remember(reachable=False)
-    assert check.main(job)["text"] == "the WAL of db1 arrives in s3:backups/chat"
+    assert check.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
     facts = job.remembered()
     assert commands(job) == ["check"] and (facts["check"]["ok"], facts["reachable"]) == (True, True)
 

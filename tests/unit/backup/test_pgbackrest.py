@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
     NotReachable,
     OtherCluster,
 )
+from messages import Message, raises
 from stanzas import backup, stanza
 
 
@@ -41,7 +42,7 @@ def test_a_command_names_the_stanza_and_no_secret(answers, tmp_path):
 
 
 def test_a_repository_that_hangs_is_not_waited_for(answers):
-    with pytest.raises(NotReachable, match=r"does not answer within 0\.2 s"):
+    with raises(NotReachable, "BACKUP_REPOSITORY_TIMEOUT", 0.2):
         answers(ends="exec sleep 5").call("info", seconds=0.2)
 
 
@@ -52,47 +53,63 @@ HEADERS = (
     "\n*** Path/Query ***:\nGET /tls/cipher-checksum?x=507\n*** Response Headers ***:\nx-amz-checksum-crc32: quota"
 )
 COMPLAINTS = {
-    "no_sftp": ("[032]: 'sftp' is not allowed for 'repo1-type' option", BackupFailed, "this pgBackRest knows no SFTP"),
-    "another_password": (f"[095]: {INFO}CryptoError: unable to flush", NotReachable, "does not take this password"),
-    "no_bucket": (f"[039]: HTTP request failed with 404 (Not Found):{HEADERS}", NotReachable, "bucket is not there"),
-    "no_right": (
-        f"[039]: HTTP request failed with 403 (Forbidden):{HEADERS}",
-        NotReachable,
-        "the repository refuses it",
-    ),
+    "no_sftp": ("[032]: 'sftp' is not allowed for 'repo1-type' option", BackupFailed, "BACKUP_SFTP_UNSUPPORTED"),
+    "another_password": (f"[095]: {INFO}CryptoError: unable to flush", NotReachable, "BACKUP_WRONG_PASSWORD"),
+    "no_bucket": (f"[039]: HTTP request failed with 404 (Not Found):{HEADERS}", NotReachable, "BACKUP_BUCKET_MISSING"),
+    "no_right": (f"[039]: HTTP request failed with 403 (Forbidden):{HEADERS}", NotReachable, "BACKUP_ACCESS_DENIED"),
     "certificate": (
         "[095]: unable to verify certificate presented by 's3:443': [20] unable to get local issuer certificate",
         NotReachable,
-        "the certificate of the repository is not trusted",
+        "BACKUP_CERTIFICATE_UNTRUSTED",
     ),
-    "refused": ("[049]: unable to connect to 's3:443': [111] Connection refused", NotReachable, "does not answer"),
-    "no_name": ("[049]: unable to get address for 's3': [-2] Name or service not known", NotReachable, "not answer"),
-    "frozen": ("[042]: timeout after 60000ms waiting for read from 's3:443'", NotReachable, "does not answer"),
-    "full": ("[064]: unable to write '/srv/x': [28] No space left on device", BackupFailed, "the repository is full"),
-    "full_store": (f"[039]: HTTP request failed with 507 (Insufficient Storage):{HEADERS}", BackupFailed, "is full"),
+    "refused": (
+        "[049]: unable to connect to 's3:443': [111] Connection refused",
+        NotReachable,
+        "BACKUP_REPOSITORY_UNREACHABLE",
+    ),
+    "no_name": (
+        "[049]: unable to get address for 's3': [-2] Name or service not known",
+        NotReachable,
+        "BACKUP_REPOSITORY_UNREACHABLE",
+    ),
+    "frozen": (
+        "[042]: timeout after 60000ms waiting for read from 's3:443'",
+        NotReachable,
+        "BACKUP_REPOSITORY_UNREACHABLE",
+    ),
+    "full": ("[064]: unable to write '/srv/x': [28] No space left on device", BackupFailed, "BACKUP_REPOSITORY_FULL"),
+    "full_store": (
+        f"[039]: HTTP request failed with 507 (Insufficient Storage):{HEADERS}",
+        BackupFailed,
+        "BACKUP_REPOSITORY_FULL",
+    ),
     "other_cluster": (
         "[028]: backup and archive info files exist but do not match the database\nHINT: is this the correct stanza?",
         OtherCluster,
-        "backups of another database cluster by this name",
+        "BACKUP_STANZA_MISMATCH",
     ),
     "other_cluster_in_a_backup": (
         "[051]: PostgreSQL version 15, system-id 77 do not match stanza version 15, system-id 78",
         OtherCluster,
-        "backups of another database cluster by this name",
+        "BACKUP_STANZA_MISMATCH",
     ),
-    "flipped_bit": ("[029]: raised from local-1 protocol: zlib threw error: [-3] data error", Damaged, "is damaged"),
-    "cut_file": ("[095]: raised from local-1 protocol: unable to flush", Damaged, "the repository is damaged"),
+    "flipped_bit": (
+        "[029]: raised from local-1 protocol: zlib threw error: [-3] data error",
+        Damaged,
+        "BACKUP_REPOSITORY_CORRUPT",
+    ),
+    "cut_file": ("[095]: raised from local-1 protocol: unable to flush", Damaged, "BACKUP_REPOSITORY_CORRUPT"),
     "lost_file": (
         "[055]: raised from local-1 protocol: unable to open missing file '/x/1255.gz' for read",
         Damaged,
-        "the repository is damaged",
+        "BACKUP_REPOSITORY_CORRUPT",
     ),
     "other_checksum": (
         "[026]: error restoring '/x': actual checksum 'a507' does not match expected checksum 'b'",
         Damaged,
-        "the repository is damaged",
+        "BACKUP_REPOSITORY_CORRUPT",
     ),
-    "no_stanza": (f"[055]: {INFO}FileMissingError: unable to open missing file", NoRepository, "there is no stanza"),
+    "no_stanza": (f"[055]: {INFO}FileMissingError: unable to open missing file", NoRepository, "BACKUP_STANZA_MISSING"),
 }
 
 
@@ -102,12 +119,12 @@ def test_a_complaint_is_told_as_what_it_means(answers, name):
     with pytest.raises(BackupFailed) as raised:
         answers(stderr=f"ERROR: {complaint}\n", code=int(complaint[1:4])).call("backup")
     first = complaint.partition("\n")[0]
-    assert type(raised.value) is kind and str(raised.value).endswith(f"(pgbackrest backup: {first})")
-    assert meaning in str(raised.value)
+    assert type(raised.value) is kind and raised.value == Message(meaning, "backup", first)
+    assert "\n" not in str(raised.value)
 
 
 def test_a_disk_that_is_full_of_a_restore_is_that_of_the_node(answers):
-    with pytest.raises(BackupFailed, match="^the disk of this node is full"):
+    with raises(BackupFailed, "RESTORE_DISK_FULL"):
         answers(stderr="ERROR: [064]: unable to write '/x': [28] No space left on device\n", code=64).call("restore")
 
 
@@ -116,13 +133,15 @@ def test_a_name_of_the_operator_means_nothing(answers, name):
     complaint = f"[050]: unable to acquire lock on file '/x/{name}.lock': Resource temporarily unavailable"
     with pytest.raises(pgbackrest.Failure) as raised:
         answers(stderr=f"ERROR: {complaint}\n       HINT: is another process running?\n", code=50).call("annotate")
-    assert raised.value.code == pgbackrest.LOCKED and str(raised.value) == f"pgbackrest annotate: {complaint}"
+    assert raised.value.code == pgbackrest.LOCKED and str(raised.value) == Message(
+        "BACKUP_PGBACKREST_FAILED", "annotate", complaint
+    )
 
 
 def test_what_nobody_can_read_is_left_out(answers):
-    with pytest.raises(BackupFailed, match=r"pgbackrest check: \[029\]: line 1: O2\.\.\.$"):
+    with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check", "[029]: line 1: O2..."):
         answers(stderr=b"ERROR: [029]: line 1: O2\xe4\x17$ ab\n", code=29).call("check")
-    with pytest.raises(BackupFailed, match="pgbackrest check: it says nothing"):
+    with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check"):
         answers(code=1).call("check")
 
 
@@ -149,7 +168,7 @@ def test_another_password_is_told_though_its_answer_is_no_json(answers):
     answer = printed(stanza("db1", code=99, message=STRANGE))
     with pytest.raises(ValueError, match="control character"):
         json.loads(answer)
-    with pytest.raises(NotReachable, match="^the repository does not take this password"):
+    with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
         answers(answer).info()
 
 
@@ -161,5 +180,5 @@ def test_what_others_have_there_and_nobody_can_read_is_left_out(answers):
 
 
 def test_where_nothing_can_be_read_that_is_told_though_the_own_is_not_there(answers):
-    with pytest.raises(NotReachable, match="^the repository does not take this password"):
+    with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
         answers(printed(stanza("db2", code=99, message=STRANGE))).info()

@@ -5,6 +5,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import repository
+from messages import raises
 
 NODES = [{"host": name, "address": f"192.0.2.{number}"} for name, number in (("a", 1), ("b", 2), ("c", 1), ("d", 3))]
 
@@ -48,5 +49,5 @@ def test_nobody_else_has_a_folder_on_the_file_system_of_the_root(clock):
 def test_a_store_that_all_reach_is_for_the_first_machine(clock):
     assert made_by_another("s3:example/cache", "a") is False
     assert clock == []
-    with pytest.raises(BackupFailed, match="there is no repository s3:example/cache, which a makes"):
+    with raises(BackupFailed, "BACKUP_REPOSITORY_NOT_INITIALIZED", "s3:example/cache", "a"):
         made_by_another("s3:example/cache", "d")

@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
     NoRepository,
     NotReachable,
 )
+from messages import Message, raises
 
 WHERE = {"repository": "s3:https://s3.example.net/cistern", "environment": {}, "known_hosts": ""}
 CONFIG = "unable to open config file: "
@@ -71,32 +72,48 @@ AWAY = [
 @pytest.mark.parametrize(
     ("complaint", "kind", "meaning"),
     [
-        *[(text, NoRepository, "there is no repository") for text in ABSENT],
-        *[(text, NotReachable, "restic cat: ") for text in AWAY],
-        ("Fatal: wrong password or no key found\n", NotReachable, "the repository does not take this password"),
-        (LOCKED, Locked, "the repository is locked by another run"),
-        (LOCKED.replace("locked", "locked exclusively"), Locked, "the repository is locked by another run"),
-        (f"{LOCK}write /srv/locks/1: no space left on device\n", BackupFailed, "the repository is full"),
-        (f"{LOCK}Save: server response unexpected: 507 Insufficient Storage\n", BackupFailed, "the repository is full"),
-        (f"{LOCK}OpenFile: read-only file system\n", NotReachable, "the repository refuses it"),
+        *[(text, NoRepository, Message("BACKUP_REPOSITORY_MISSING")) for text in ABSENT],
+        *[(text, NotReachable, Message("BACKUP_REPOSITORY_UNREACHABLE", "cat")) for text in AWAY],
+        ("Fatal: wrong password or no key found\n", NotReachable, Message("BACKUP_WRONG_PASSWORD")),
+        (LOCKED, Locked, Message("BACKUP_REPOSITORY_LOCKED")),
+        (LOCKED.replace("locked", "locked exclusively"), Locked, Message("BACKUP_REPOSITORY_LOCKED")),
+        (f"{LOCK}write /srv/locks/1: no space left on device\n", BackupFailed, Message("BACKUP_REPOSITORY_FULL")),
+        (
+            f"{LOCK}Save: server response unexpected: 507 Insufficient Storage\n",
+            BackupFailed,
+            Message("BACKUP_REPOSITORY_FULL"),
+        ),
+        (f"{LOCK}OpenFile: read-only file system\n", NotReachable, Message("BACKUP_ACCESS_DENIED")),
         (
             "Fatal: unable to open repository at s3:https://s3.example.net/c: 403 Forbidden\n",
             NotReachable,
-            "the repository refuses it",
+            Message("BACKUP_ACCESS_DENIED"),
         ),
-        ("Fatal: unable to open config file: Stat: Access Denied.\n", NotReachable, "the repository refuses it"),
-        ("subprocess ssh: backup@vault: Permission denied (publickey).\n", NotReachable, "the repository refuses it"),
-        ('invalid id "dead": no matching ID found for prefix "dead"\n', BackupFailed, "there is no such snapshot"),
-        ("Fatal: failed to find snapshot: no snapshot found\n", BackupFailed, "there is no such snapshot"),
-        ("Pack ID does not match, want 1f, got de\nFatal: repository contains errors\n", Damaged, "is damaged"),
-        ("error for tree 1f: tree 1f: not found\nFatal: repository contains errors\n", Damaged, "is damaged"),
+        ("Fatal: unable to open config file: Stat: Access Denied.\n", NotReachable, Message("BACKUP_ACCESS_DENIED")),
+        (
+            "subprocess ssh: backup@vault: Permission denied (publickey).\n",
+            NotReachable,
+            Message("BACKUP_ACCESS_DENIED"),
+        ),
+        ('invalid id "dead": no matching ID found for prefix "dead"\n', BackupFailed, Message("BACKUP_NOT_FOUND")),
+        ("Fatal: failed to find snapshot: no snapshot found\n", BackupFailed, Message("BACKUP_NOT_FOUND")),
+        (
+            "Pack ID does not match, want 1f, got de\nFatal: repository contains errors\n",
+            Damaged,
+            Message("BACKUP_REPOSITORY_CORRUPT"),
+        ),
+        (
+            "error for tree 1f: tree 1f: not found\nFatal: repository contains errors\n",
+            Damaged,
+            Message("BACKUP_REPOSITORY_CORRUPT"),
+        ),
         (
             "ignoring error for /dump.rdb: ciphertext verification failed\nFatal: There were 2 errors\n",
             Damaged,
-            "is damaged",
+            Message("BACKUP_REPOSITORY_CORRUPT"),
         ),
-        ("Fatal: cannot say what\n", BackupFailed, "restic cat: cannot say what"),
-        ("", BackupFailed, "restic cat: it says nothing"),
+        ("Fatal: unknown error\n", BackupFailed, Message("BACKUP_RESTIC_FAILED", "cat", "unknown error")),
+        ("", BackupFailed, Message("BACKUP_RESTIC_FAILED", "cat")),
     ],
 )
 @pytest.mark.parametrize("as_object", [False, True])
@@ -106,7 +123,7 @@ def test_what_a_complaint_means(monkeypatch, tmp_path, complaint, kind, meaning,
     found, _called = with_answers(monkeypatch, tmp_path, (1, "", text if as_object else complaint))
     with pytest.raises(BackupFailed) as raised:
         found.call("cat", "config")
-    assert type(raised.value) is kind and meaning in str(raised.value)
+    assert type(raised.value) is kind and raised.value == meaning
     assert "\n" not in str(raised.value) and "message_type" not in str(raised.value)
 
 
@@ -132,16 +149,16 @@ def test_the_words_of_a_complaint_that_matter(complaint, words):
 @pytest.mark.parametrize(
     ("complaint", "sentence"),
     [
-        (None, "the repository does not answer within 9 s (it says nothing)"),
-        (b"Stat returned error, retrying: 500\xff\n", "the repository does not answer within 9 s (Stat returned error"),
-        (b"Fatal: The specified bucket does not exist\n", "the bucket is not there; make it, then run"),
+        (None, Message("BACKUP_REPOSITORY_TIMEOUT", 9)),
+        (b"Stat returned error, retrying: 500\xff\n", Message("BACKUP_REPOSITORY_TIMEOUT", 9, "Stat returned error")),
+        (b"Fatal: The specified bucket does not exist\n", Message("BACKUP_BUCKET_MISSING")),
     ],
 )
 def test_a_repository_that_does_not_answer_is_not_waited_for(monkeypatch, tmp_path, complaint, sentence):
     found, called = with_answers(monkeypatch, tmp_path, (None, "", complaint))
     with pytest.raises(NotReachable) as raised:
         found.call("cat", "config", seconds=9)
-    assert str(raised.value).startswith(sentence) and called.options[0]["timeout"] == 9
+    assert raised.value == sentence and called.options[0]["timeout"] == 9
 
 
 def test_nobody_can_tell_whether_a_repository_is_there_that_is_away(monkeypatch, tmp_path):
@@ -156,7 +173,7 @@ def test_a_repository_is_made_once(monkeypatch, tmp_path):
     again = "Fatal: create repository at /srv/backup failed: config file already exists\n\n"
     assert with_answers(monkeypatch, tmp_path, (0, "created", ""))[0].make() is True
     assert with_answers(monkeypatch, tmp_path, (1, "", again))[0].make() is False
-    with pytest.raises(BackupFailed, match="the repository is full"):
+    with raises(BackupFailed, "BACKUP_REPOSITORY_FULL"):
         with_answers(monkeypatch, tmp_path, (1, "", "Fatal: create repository failed: no space left on device"))[
             0
         ].make()

@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from messages import Message, raises
 from restored_nodes import PLAN, Node
 
 FORMER = "former"
@@ -124,7 +125,7 @@ def test_former_data_stays_where_it_was_when_it_is_taken_back(node):
 
 
 def test_where_there_is_no_former_data_nothing_changes(node):
-    with pytest.raises(Refused, match="there is no former data beside that of now"):
+    with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
     assert node.serves() and node.has() == ("now", [])
 
@@ -135,7 +136,7 @@ def test_where_that_of_the_last_restore_is_deleted_none_of_an_older_one_comes_ba
     node.go(point="evening")
     shutil.rmtree(node.restore().journal["former"])
     assert node.has() == ("evening", ["now"])
-    with pytest.raises(Refused, match="there is no former data beside that of now"):
+    with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
 
 
@@ -154,7 +155,7 @@ def test_what_was_fetched_for_another_point_is_thrown_away(node, point):
 def test_without_room_nothing_is_begun(node, monkeypatch):
     free = [apply.SPARE + PLAN["bytes"] - 1, apply.SPARE + PLAN["bytes"]]
     monkeypatch.setattr(apply.shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
-    with pytest.raises(Refused, match="beside that of now: make room first"):
+    with raises(Refused, "RESTORE_NO_SPACE"):
         node.go("fetch")
     assert node.requests == [] and node.has() == ("now", [])
     node.go("fetch")
@@ -162,7 +163,7 @@ def test_without_room_nothing_is_begun(node, monkeypatch):
 
 def test_a_folder_that_cannot_be_renamed_is_refused(node, monkeypatch):
     monkeypatch.setattr(apply.os.path, "ismount", lambda path: path == str(node.data))
-    with pytest.raises(Refused, match="is a mount itself"):
+    with raises(Refused, "RESTORE_DATA_DIR_IS_MOUNT"):
         node.go("fetch")
     assert node.requests == []
 
@@ -171,5 +172,6 @@ def test_clients_stay_in_where_backups_cannot_go_on(node):
     node.go("fetch", "close", "replace")
     node.fails["stanza"] = Refused("the repository does not answer")
     [where, why] = node.restore().finish("secret")
-    assert "/citus.before-" in where and why == "clients are in, and no backups go on: the repository does not answer"
+    assert where == Message("RESTORE_PREVIOUS_DATA_KEPT", "/citus.before-")
+    assert why == Message("RESTORE_BACKUPS_NOT_RESUMED", "the repository does not answer")
     assert node.serves() and node.restore().journal["state"] == "done"

@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.modules import citus_backup, citus_restore
+from messages import Message
 
 NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5432, "database": "chat"}
 PLAN = {"point": "noon", "label": "20261128-110000F"}
@@ -113,17 +114,17 @@ def test_check_mode_tells_the_same_steps_and_takes_none(module, phases):
         (
             PLAN,
             [
-                "restore backup 20261128-110000F to noon beside the data, and count what is there",
-                "stop 15/citus, and keep clients out",
-                "put the restored data in place of that of now, which stays, and start 15/citus",
+                Message("RESTORE_FETCH", "20261128-110000F", "noon"),
+                Message("RESTORE_BLOCK_CLIENTS", "15/citus"),
+                Message("RESTORE_REPLACE_DATA", "15/citus"),
             ],
         ),
         (
             {"point": "former"},
             [
-                "take the former data",
-                "stop 15/citus, and keep clients out",
-                "put the former data in place of that of now, which stays, and start 15/citus",
+                Message("RESTORE_USE_PREVIOUS_DATA"),
+                Message("RESTORE_BLOCK_CLIENTS", "15/citus"),
+                Message("RESTORE_REPLACE_DATA", "15/citus"),
             ],
         ),
     ],
@@ -138,7 +139,7 @@ def test_a_phase_is_told_as_what_it_does(module, plan, steps):
 def test_what_cannot_be_done_is_told_to_the_play_which_goes_on(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
-    assert (found["failed"], found["changed"], found["problem"]) == (False, False, "no room")
+    assert (found["failed"], found["changed"], found["problem"]) == (False, False, Message("RESTORE_FAILED", "no room"))
 
 
 def test_a_cluster_that_is_not_whole_is_a_problem(module, phases):
@@ -148,7 +149,7 @@ def test_a_cluster_that_is_not_whole_is_a_problem(module, phases):
 
 def test_where_something_came_up_everything_is_taken_back(module, phases):
     found = module(citus_restore, phase="finish", problems=["db2: no room"])
-    assert phases.taken == [("take_back",)] and found["steps"] == ["have everything as it was"]
+    assert phases.taken == [("take_back",)] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
     assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
@@ -156,16 +157,17 @@ def test_where_others_have_let_clients_in_nothing_is_taken_back(module, phases):
     """They would have the restored data, and this one that of before."""
     found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "let_in": True})
     assert phases.taken == [] and found["failed"]
-    assert found["msg"].startswith(
-        "db2: no room. Other nodes have let clients in already, so nothing is taken back. Run"
-    )
+    assert found["msg"] == Message("RESTORE_FAILED", "db2: no room", "RESTORE_ROLLBACK_REFUSED", "RESTORE_INCOMPLETE")
 
 
 def test_a_last_phase_that_fails_ends_the_play(module, phases):
     for problems, phase in (([], "finish"), (["db2: no room"], "take_back")):
         phases.fails = {phase: Failed("the server does not answer")}
         found = module(citus_restore, phase="finish", problems=problems)
-        assert found["msg"] == "the server does not answer. Run this again, which goes on" and found["failed"]
+        assert (
+            found["msg"] == Message("RESTORE_FAILED", "the server does not answer", "RESTORE_INCOMPLETE")
+            and found["failed"]
+        )
 
 
 def test_why_no_backups_go_on_is_a_note(module, phases):
@@ -191,10 +193,10 @@ def test_the_unit_of_the_timer_takes_the_backup(module, programs, options, reque
 
 def test_a_check_run_takes_no_backup(module, programs):
     found = module(citus_backup, True, verb="point")
-    assert (found["changed"], found["steps"], programs.requests) == (True, ["make a restore point of all nodes"], [])
+    assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 
 
 def test_a_backup_that_fails_says_where_to_look(module, programs):
     programs.answer = Refused("the repository is full")
     found = module(citus_backup, verb="full")
-    assert found["failed"] and found["msg"] == f"No backup: the repository is full. See journalctl -u '{UNIT}@*'"
+    assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.answer, f"journalctl -u '{UNIT}@*'")

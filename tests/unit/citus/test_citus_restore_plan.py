@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import Message, expected
 from stanzas import NOON
 
 CASES = Cases("citus/restore", "want", "have", "steps", "refused")
@@ -76,7 +77,7 @@ def test_plan(path):
     given = made(case)
     untouched = copy.deepcopy(given)
     found = restore.plan(*given)
-    assert found["errors"] == case.get("refused", [])
+    assert found["errors"] == expected(case.get("refused"))
     if "refused" not in case:
         assert {host: step(plan) for host, plan in found["nodes"].items()} == case["steps"]
     assert given == untouched
@@ -120,6 +121,6 @@ def test_every_node_is_told_whether_a_restore_goes_on(journals, goes_on, let_in)
 def test_points_are_listed_that_a_backup_of_every_node_leads_to():
     found = made({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
     assert restore.lines(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
-    none = ["there is no restore point that a backup of every node leads to"]
+    none = [Message("RESTORE_NO_USABLE_POINTS")]
     assert restore.lines({"points": [], "backups": {}}) == none
     assert restore.lines(made({"have": {"backups": {"db3": "gone"}}})[1]) == none

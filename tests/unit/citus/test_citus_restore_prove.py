@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply
+from messages import Message
 
 NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5432, "database": "chat"}
 
@@ -46,9 +47,17 @@ def test_a_cluster_is_whole_when_each_table_answers(cluster):
 
 
 WHYS = [
-    ("refused", ["10.0.0.2 to 10.0.0.1"], "nodes do not reach each other: 10.0.0.2 to 10.0.0.1"),
-    ("prepared", [{"nodename": "10.0.0.2", "result": "1"}], "10.0.0.2 has prepared transactions: 1"),
-    ("errors", "relation messages_102008 does not exist", "relation messages_102008 does not exist"),
+    ("refused", ["10.0.0.2 to 10.0.0.1"], Message("RESTORE_NODES_DISCONNECTED", "10.0.0.2 to 10.0.0.1")),
+    (
+        "prepared",
+        [{"nodename": "10.0.0.2", "result": "1"}],
+        Message("RESTORE_PREPARED_TRANSACTIONS_REMAIN", "10.0.0.2", 1),
+    ),
+    (
+        "errors",
+        "relation messages_102008 does not exist",
+        Message("RESTORE_QUERY_FAILED", "relation messages_102008 does not exist"),
+    ),
 ]
 
 

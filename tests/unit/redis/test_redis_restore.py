@@ -8,7 +8,6 @@ is a part of the refusal. r1 is the endpoint of redis1, s1 that of its Sentinel.
 
 import copy
 import os
-import re
 import time
 from pathlib import Path
 
@@ -21,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import acts, describe, fits, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import names
 from case_files import Cases
+from messages import Message, codes_in, expected, messages_in, raises
 
 CASES = Cases("redis/restore", "want", "have", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
@@ -104,10 +104,10 @@ def test_plan(path):
     want, have = made(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises(Refused, match=re.escape(case["refused"])):
+        with raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert sentences(want, have) == case["steps"]
+        assert sentences(want, have) == expected(case["steps"])
     assert (want, have) == untouched
 
 
@@ -154,13 +154,13 @@ def test_a_backup_has_to_fit():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
     fits({"settings": settings}, {"memory": limit, "databases": 16})
-    with pytest.raises(Refused, match="takes 64 MiB in memory, and maxmemory is 64 MiB"):
+    with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [64, 64]):
         fits({"settings": settings}, {"memory": limit + 1, "databases": 16})
-    with pytest.raises(Refused, match="has keys in database 16, and the server has 16 databases"):
+    with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
         fits({"settings": settings}, {"memory": limit, "databases": 17})
     fits({"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17})
     # a server says both; nothing less is taken for no limit
-    with pytest.raises(Refused, match="database 16"):
+    with raises(Refused, "RESTORE_TOO_FEW_DATABASES", 16):
         fits({"settings": {}}, {"memory": 1 << 60, "databases": 17})
 
 
@@ -390,8 +390,9 @@ def test_what_could_fail_comes_before_what_changes_something(restored):
     expected = [*FETCHED, *HELD, REFUSES["refuse"], *saved, *LOADED, *written, *OPENED, *RELEASED, ("source", "end")]
     assert world.texts() == expected
     assert world.is_as_before() and world.way_back() == "4e00c3e7"
-    assert "the way back: -e redis_restore_from=4e00c3e7" in world.steps
-    assert [text for text in world.steps if "way back:" not in text] == sentences(world.want, world.have)
+    rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_from=4e00c3e7")
+    assert rollback_point in world.steps
+    assert [text for text in world.steps if text != rollback_point] == sentences(world.want, world.have)
 
 
 def test_the_journal_is_there_from_the_way_back_until_writes_are_taken(restored):
@@ -461,39 +462,39 @@ LOST = TimeoutError("timed out")
 )
 def test_what_was_changed_is_put_back(restored, where, error):
     world, found = restored({where: error})
-    assert found == f"{error}. Nothing was restored, and all is as it was"
+    assert found == Message("RESTORE_FAILED", error, "RESTORE_ROLLED_BACK")
     assert world.is_as_before()
 
 
 def test_a_run_that_is_told_to_end_puts_back(restored):
     ended = Failed("the run was ended by SIGTERM")
     world, found = restored(before=lambda world: world.states.extend([{}, {"master_sync_read_bytes": 5}, ended]))
-    assert found == f"{ended}. Nothing was restored, and all is as it was"
+    assert found == Message("RESTORE_FAILED", ended, "RESTORE_ROLLED_BACK")
     assert world.is_as_before() and world.texts("SET")[-2:] == [REFUSES["take"], ("source", "end")]
 
 
 @pytest.mark.parametrize(
-    ("settings", "says"),
+    ("settings", "outcome"),
     [
-        ({"min-replicas-max-lag": "0"}, "min-replicas-max-lag is 0, and writes could not be refused"),
-        ({"min-replicas-max-lag": "1"}, ""),
-        ({"maxmemory": "999"}, "the backup takes 0 MiB in memory, and maxmemory is 0 MiB"),
-        ({"maxmemory": "1000"}, ""),
-        ({"databases": "3"}, "the backup has keys in database 3, and the server has 3 databases"),
-        ({"databases": "4"}, ""),
+        ({"min-replicas-max-lag": "0"}, Message("RESTORE_CANNOT_BLOCK_WRITES", "min-replicas-max-lag")),
+        ({"min-replicas-max-lag": "1"}, None),
+        ({"maxmemory": "999"}, Message("RESTORE_EXCEEDS_MAXMEMORY", [0, 0])),
+        ({"maxmemory": "1000"}, None),
+        ({"databases": "3"}, Message("RESTORE_TOO_FEW_DATABASES", [3, 3])),
+        ({"databases": "4"}, None),
     ],
 )
-def test_what_would_not_do_is_refused_before_the_data_is_touched(restored, settings, says):
+def test_what_would_not_do_is_refused_before_the_data_is_touched(restored, settings, outcome):
     world, found = restored(change={"have": {"settings": settings}})
-    assert world.is_as_before() and (found.startswith(says) if says else found is None)
+    assert world.is_as_before() and found == outcome
     touched = [text for _name, text in world.texts() if text.startswith(("REPLICAOF", "BGSAVE"))]
-    assert bool(touched) is not bool(says)
+    assert bool(touched) is not bool(outcome)
 
 
 def test_what_cannot_be_put_back_is_named_and_remembered(restored):
     away = {("redis1", "REPLICAOF 127.0.0.1"): LOST, (S2, f"{DOWN} 5000"): ConnectionError("nothing answers")}
     world, found = restored(away)
-    assert found == "timed out. Nothing was restored, but: nothing answers"
+    assert found == Message("RESTORE_FAILED", ["timed out", "RESTORE_ROLLBACK_INCOMPLETE", "nothing answers"])
     # the rest is put back all the same; the next run goes on
     assert world.settings[REPLICAS] == 1 and world.patience[S1] == world.patience[S3] == 5000
     assert world.nodes[R1].follows is None
@@ -509,16 +510,13 @@ KILLED = {"settings": {REPLICAS: "1000000"}, "patience": {"s1": 1000030000, "s2"
 def test_what_a_killed_run_has_left_is_put_back_too(restored, where):
     """It had saved nothing, so the data is that of before: else nobody would take writes, and nothing would say so."""
     world, found = restored({where: RedisError("does not answer")}, {"have": KILLED})
-    assert found == "does not answer. Nothing was restored, and all is as it was"
+    assert found == Message("RESTORE_FAILED", "does not answer", "RESTORE_ROLLED_BACK")
     assert world.settings[REPLICAS] == 0 and world.is_as_before()
 
 
 # -- a step that fails when the data may be another
 
-WAY_BACK = (
-    "redis1 takes no writes, and no Sentinel fails over: run this again, which goes on. "
-    "The data of before is backup 4e00c3e7."
-)
+INCOMPLETE = Message("RESTORE_INCOMPLETE", "redis1", "4e00c3e7")
 AWAY = {"master_port": 1}
 
 
@@ -542,7 +540,7 @@ def nothing_is_put_back(world):
 )
 def test_from_the_loading_on_nothing_is_put_back(restored, states):
     world, found = restored(before=lambda world: world.states.extend(states))
-    assert found.endswith(f". {WAY_BACK}") and nothing_is_put_back(world)
+    assert INCOMPLETE in messages_in(found) and nothing_is_put_back(world)
     assert world.texts()[-1] == ("source", "end") and ("redis1", "REPLICAOF NO ONE") not in world.texts()
 
 
@@ -552,8 +550,8 @@ def test_from_the_loading_on_nothing_is_put_back(restored, states):
 def test_who_does_not_get_on_is_not_waited_for(restored, monkeypatch, states, restored_nothing):
     monkeypatch.setattr(restore_apply, "STALLED", 0)
     world, found = restored(before=lambda world: world.states.extend(states))
-    assert found.startswith("redis1 does not get on with loading the backup; see its log. ")
-    assert (world.is_as_before() and "all is as it was" in found) is restored_nothing
+    assert found == Message("RESTORE_LOAD_STALLED", "redis1")
+    assert (world.is_as_before() and "RESTORE_ROLLED_BACK" in codes_in(found)) is restored_nothing
     assert len(world.states) > 6
 
 
@@ -578,12 +576,12 @@ def test_what_is_of_another_source_is_not_that_of_the_backup(restored, monkeypat
     monkeypatch.setattr(restore_apply, "STALLED", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = restored(before=lambda world: world.states.extend([other] * 9))
-    assert found.startswith("redis1 does not get on with") and nothing_is_put_back(world)
+    assert found == Message("RESTORE_LOAD_STALLED", "redis1") and nothing_is_put_back(world)
 
 
 def test_a_server_that_somebody_else_changed_is_left_alone(restored):
     world, found = restored(before=lambda world: world.states.append({"role": "master"}))
-    assert found.startswith("redis1 was restarted, or somebody else changed its part. Nothing was restored")
+    assert found == Message("RESTORE_ROLE_CHANGED", "redis1", "RESTORE_ROLLED_BACK")
     assert world.is_as_before()
 
 
@@ -601,19 +599,19 @@ def fewer(world):
 
 
 @pytest.mark.parametrize(
-    ("fails", "before", "says"),
+    ("fails", "before", "outcome"),
     [
-        ({("redis1", "REPLICAOF NO"): RedisError("NOPERM")}, None, "NOPERM. "),
-        ({}, away, "after 0 s: the primary redis1 does not answer as such. "),
-        ({}, lambda world: setattr(world.nodes[R1], "status", "err"), "the server cannot write its append-only file"),
-        ({}, fewer, "redis3 has 0 keys in database 3, and the backup has 1. "),
+        ({("redis1", "REPLICAOF NO"): RedisError("NOPERM")}, None, Message("RESTORE_FAILED", "NOPERM")),
+        ({}, away, Message("REDIS_SYNC_TIMEOUT", "REDIS_PRIMARY_UNAVAILABLE", "redis1")),
+        ({}, lambda world: setattr(world.nodes[R1], "status", "err"), Message("RESTORE_AOF_REWRITE_FAILED")),
+        ({}, fewer, Message("RESTORE_KEY_COUNT_MISMATCH", "redis3", [0, 3, 1])),
     ],
     ids=["load", "in sync", "follow", "compare"],
 )
-def test_restored_data_is_never_taken_for_that_of_before(restored, monkeypatch, fails, before, says):
+def test_restored_data_is_never_taken_for_that_of_before(restored, monkeypatch, fails, before, outcome):
     monkeypatch.setattr(restore_apply, "ALL", 0)
     world, found = restored(fails, before=before)
-    assert found.startswith(says) and found.endswith(WAY_BACK) and nothing_is_put_back(world)
+    assert found == outcome and INCOMPLETE in messages_in(found) and nothing_is_put_back(world)
 
 
 @pytest.mark.parametrize(
@@ -621,7 +619,7 @@ def test_restored_data_is_never_taken_for_that_of_before(restored, monkeypatch, 
 )
 def test_what_fails_at_the_end_leaves_a_restored_backup(restored, where):
     world, found = restored({where: ConnectionError("gone")})
-    assert found == "gone. The backup is restored; run playbooks/redis.yml, which sets back what is left"
+    assert found == Message("RESTORE_FAILED", "gone", "RESTORE_CLEANUP_INCOMPLETE", "playbooks/redis.yml")
     assert world.journal() is None and world.nodes[R1].keys == world.source.keys
     assert world.texts()[-1] == ("source", "end")
 
@@ -662,7 +660,7 @@ def test_a_run_that_goes_on_keeps_the_way_back(restored):
 )
 def test_a_run_that_goes_on_and_fails_early_forgets_nothing(restored, where):
     world, found = restored({where: Refused("no")}, {"have": BEGUN})
-    assert found == f"no. {WAY_BACK}" and nothing_is_put_back(world)
+    assert messages_in(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and nothing_is_put_back(world)
     assert world.journal() == BEGUN["journal"]
     assert not [text for _name, text in world.texts() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
@@ -670,7 +668,7 @@ def test_a_run_that_goes_on_and_fails_early_forgets_nothing(restored, where):
 def test_where_there_was_nothing_no_way_back_is_named(restored):
     begun = {**BEGUN, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
     _world, found = restored({("program", "fetch"): Refused("no")}, {"have": begun})
-    assert found.endswith("run this again, which goes on.")
+    assert codes_in(found)[-1] == "RESTORE_INCOMPLETE"
 
 
 # -- what is compared
@@ -704,23 +702,23 @@ def count(number):
 
 
 @pytest.mark.parametrize(
-    ("keys", "says"),
+    ("keys", "outcome"),
     [
-        ({0: count(5)}, ""),
-        ({0: count(4)}, ""),
+        ({0: count(5)}, None),
+        ({0: count(4)}, None),
         # as many as may have expired
-        ({0: count(3)}, ""),
-        ({0: count(2)}, "has 2 keys in database 0, and the backup has 5"),
-        ({0: count(6)}, "has 6 keys in database 0, and the backup has 5"),
-        ({}, "has 0 keys in database 0, and the backup has 5"),
-        ({0: count(5), 12: count(1)}, "has 1 keys in database 12, and the backup has 0"),
-        ({1: count(5)}, "has "),
+        ({0: count(3)}, None),
+        ({0: count(2)}, [2, 0, 5]),
+        ({0: count(6)}, [6, 0, 5]),
+        ({}, [0, 0, 5]),
+        ({0: count(5), 12: count(1)}, [1, 12, 0]),
+        ({1: count(5)}, [5]),
     ],
 )
 @pytest.mark.parametrize("host", ["redis1", "redis3"])
-def test_each_instance_has_the_keys_of_the_backup(compared, host, keys, says):
+def test_each_instance_has_the_keys_of_the_backup(compared, host, keys, outcome):
     found = compared(**{host: keys})
-    assert found == "" if not says else found.startswith(f"{host} {says}")
+    assert found == (Message("RESTORE_KEY_COUNT_MISMATCH", host, outcome) if outcome else "")
 
 
 def test_a_database_whose_keys_all_expire_may_be_empty(compared):
@@ -729,19 +727,19 @@ def test_a_database_whose_keys_all_expire_may_be_empty(compared):
 
 
 @pytest.mark.parametrize(
-    ("source", "says"),
+    ("source", "outcome"),
     [
         ({"a": "1", "b": "1"}, ""),
-        ({"a": "1", "b": "2"}, "b in database 0 is another value than that of the backup"),
-        ({"f": "1"}, "f in database 0 is another value than that of the backup"),
+        ({"a": "1", "b": "2"}, Message("RESTORE_VALUE_MISMATCH", "b", 0)),
+        ({"f": "1"}, Message("RESTORE_VALUE_MISMATCH", "f", 0)),
         # reading it would keep the server busy
         ({"a": "2" * ((1 << 20) + 1)}, ""),
-        ({"a": "2" * (1 << 20)}, "a in database 0 is another value"),
+        ({"a": "2" * (1 << 20)}, Message("RESTORE_VALUE_MISMATCH", "a", 0)),
     ],
 )
-def test_values_are_those_of_the_backup(compared, source, says):
+def test_values_are_those_of_the_backup(compared, source, outcome):
     found = compared(source=source)
-    assert found == "" if not says else found.startswith(says)
+    assert found == outcome
 
 
 def test_a_value_that_has_just_expired_is_no_other_one(compared, monkeypatch):
@@ -757,7 +755,7 @@ def test_values_of_each_database_are_compared(restored):
             node.keys = {**copy.deepcopy(world.source.keys), 3: {"c": "4"}}
 
     world, found = restored(before=other)
-    assert found.startswith("c in database 3 is another value") and nothing_is_put_back(world)
+    assert found == Message("RESTORE_VALUE_MISMATCH", "c", 3) and nothing_is_put_back(world)
 
 
 def test_who_was_compared_is_asked_of_its_first_database_again(restored):

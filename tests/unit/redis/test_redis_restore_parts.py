@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, server
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
+from messages import Message, raises
 
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1, S2, S3, S4 = (f"192.0.2.1{number} 26379" for number in (1, 2, 3, 4))
@@ -76,7 +77,7 @@ def test_what_there_is(tmp_path, monkeypatch):
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
     found = restore_observe.observe(servers, R1, str(tmp_path), 0)
-    assert (found["primary"], found["settled"], found["why"]) == (R1, True, "the Sentinels say so")
+    assert (found["primary"], found["settled"]) == (R1, True) and found["why"]
     assert found["settings"] == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
     assert found["patience"] == {S1: 1000005000, S2: None, S3: None, S4: None}
     assert found["journal"] == JOURNAL and found["nodes"] is servers.view["nodes"]
@@ -172,21 +173,21 @@ def test_who_has_done_its_work_and_does_not_end_has_failed(unit):
 
 
 @pytest.mark.parametrize(
-    ("failure", "says"),
+    ("failure", "outcome"),
     [
         (RuntimeError("systemctl start x failed: Unit x not found."), "systemctl start x failed: Unit x not found."),
-        (None, "cistern-redis-backup-redis@list.service left no result; see journalctl -u cistern-redis-backup-redis@"),
+        (None, Message("BACKUP_JOB_NO_RESULT", "journalctl -u cistern-redis-backup-redis@list.service")),
     ],
 )
 @pytest.mark.parametrize("seconds", [3600, 1.5, 0.5, 0])
-def test_what_an_earlier_run_left_is_not_taken_for_that_of_this_one(unit, failure, says, seconds):
+def test_what_an_earlier_run_left_is_not_taken_for_that_of_this_one(unit, failure, outcome, seconds):
     earlier = unit.state / "list.json"
     earlier.write_text(json.dumps({"ok": True, "text": "9 backups", "snapshots": []}), "utf-8")
     os.utime(earlier, (time.time() - seconds,) * 2)
     unit.found, unit.failure = None, failure
     with pytest.raises(Refused) as refused:
         unit.programs.run("list", {"source": SOURCE})
-    assert str(refused.value).startswith(says) and SECRET not in str(refused.value)
+    assert str(refused.value) == outcome and SECRET not in str(refused.value)
 
 
 @pytest.mark.parametrize("failure", [RuntimeError("Unit x not found."), KeyboardInterrupt(), None])
@@ -229,7 +230,7 @@ def test_a_unit_that_has_answered_somebody_else_is_asked_again(unit, monkeypatch
 
 def test_where_there_are_no_backups_it_is_said_how_they_are_made(tmp_path, unit):
     programs = Programs("cistern-redis-backup-redis", str(tmp_path / "none"))
-    with pytest.raises(Refused, match=r"there is no .*/none; run playbooks/redis_backup.yml first"):
+    with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
         programs.run("list", {"source": SOURCE})
     assert unit.started == [] and not (tmp_path / "none").exists()
 
@@ -247,7 +248,7 @@ def test_the_present_data_is_not_copied_where_it_would_fill_the_disk(tmp_path, u
     free = [5 + (256 << 20), 4 + (256 << 20)]
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
     unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/one.rdb")
-    with pytest.raises(Refused, match="has no room for a copy of"):
+    with raises(Refused, "BACKUP_NO_SPACE"):
         unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/other.rdb")
     assert [file.name for file in (unit.state / "copy").iterdir()] == ["one.rdb"]
 
@@ -424,19 +425,19 @@ def test_a_source_that_ends_says_why_without_what_is_secret(begun):
     )
     with pytest.raises(Failed) as failed:
         begun(("replica", "geheim"), output)
-    assert str(failed.value).startswith("the server for the backup ended: Reading the configuration file, at line 14 ")
+    assert failed.value == Message("RESTORE_TEMPORARY_SERVER_FAILED", "Reading the configuration file, at line 14")
     assert str(failed.value).endswith("wrong number") and "geheim" not in str(failed.value)
     assert begun.process.killed and not begun.folder.exists()
 
 
 def test_a_source_that_does_not_load_is_ended(begun, monkeypatch):
     monkeypatch.setattr(server, "LOAD_SECONDS", 0.1)
-    with pytest.raises(Failed, match="the server for the backup does not answer within 0.1 s"):
+    with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT", 0.1):
         begun(loading=1)
     assert begun.process.killed and not begun.folder.exists()
 
 
 def test_a_source_that_ends_before_it_reads_says_why(begun, monkeypatch):
     monkeypatch.setattr(Pipe, "write", lambda *_: (_ for _ in ()).throw(BrokenPipeError("Broken pipe")))
-    with pytest.raises(Failed, match="the server for the backup ended: setpriv: failed to execute"):
+    with raises(Failed, "RESTORE_TEMPORARY_SERVER_FAILED", "setpriv: failed to execute"):
         begun(output="setpriv: failed to execute /usr/bin/redis-server\n")

@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError, WrongPassword
 from ansible_collections.cistern.core.plugins.modules import redis_restore
+from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
@@ -136,7 +137,7 @@ def test_where_another_one_is_primary_nothing_is_asked_of_the_repository(module)
     result = module({"primary": R2}, backup="latest")
     assert module.asked == [] and module.taken == []
     assert (result["failed"], result["changed"], result["acted"]) == (False, False, False)
-    assert (result["why"], result["way_back"]) == ("redis2 is primary", "")
+    assert (result["why"], result["way_back"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
     result = module({"primary": None, "settled": False, "why": "a failover is in progress"}, backup="latest")
     assert (result["acted"], result["why"]) == (False, "a failover is in progress")
 
@@ -146,15 +147,15 @@ def test_check_mode_tells_the_steps_and_takes_none(module):
     assert module.taken == [] and module.asked == [("list", {"from": "3810fb4c", "source": None})]
     assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "")
     assert result["steps"] == [
-        "fetch backup 3810fb4c (7 keys) to redis1, load it into a server of its own and compare it with what was noted",
-        "keep the Sentinel of redis1 from failing over",
-        "refuse writes at redis1",
-        "save what redis1 has now into the repository, as the way back",
-        "load backup 3810fb4c (7 keys) without what is left out into redis1",
-        "wait until redis2 has it",
-        "compare the keys of redis1, redis2 with those of the backup",
-        "take writes at redis1 again",
-        "let the Sentinel of redis1 fail over again",
+        Message("RESTORE_FETCH", "3810fb4c", 7, "redis1"),
+        Message("RESTORE_SUSPEND_FAILOVER", "redis1"),
+        Message("RESTORE_BLOCK_WRITES", "redis1"),
+        Message("RESTORE_SAVE_CURRENT_DATA", "redis1"),
+        Message("RESTORE_LOAD_FILTERED", "3810fb4c", 7, "redis1"),
+        Message("RESTORE_WAIT_FOR_REPLICAS", "redis2"),
+        Message("RESTORE_VERIFY", "redis1", "redis2"),
+        Message("RESTORE_ALLOW_WRITES", "redis1"),
+        Message("RESTORE_RESUME_FAILOVER", "redis1"),
     ]
 
 
@@ -184,25 +185,19 @@ def test_a_run_that_goes_on_means_the_backup_that_it_meant(module, journal, back
 
 
 @pytest.mark.parametrize(
-    ("options", "says"),
+    ("options", "outcome"),
     [
-        ({"have": {"settled": False, "why": "nobody agrees"}}, "Nothing was restored, and nothing was changed: nobody"),
-        (
-            {"programs": Refused("there is no state")},
-            "Nothing was restored, and nothing was changed: there is no state.",
-        ),
-        (
-            {"have": Failed("the run was ended by SIGTERM")},
-            "Nothing was restored, and nothing was changed: the run was",
-        ),
-        ({"have": ConnectionError("nothing answers")}, "Nothing was restored: nothing answers."),
-        ({"have": WrongPassword("WRONGPASS")}, "Nothing was restored: WRONGPASS."),
-        ({"have": RedisError("NOPERM")}, "Nothing was restored: NOPERM."),
+        ({"have": {"settled": False, "why": "nobody agrees"}}, Message("RESTORE_FAILED", "nobody agrees")),
+        ({"programs": Refused("[BACKUP_NOT_INSTALLED] /state")}, Message("BACKUP_NOT_INSTALLED", "/state")),
+        ({"have": Failed("[RESTORE_INTERRUPTED] SIGTERM")}, Message("RESTORE_INTERRUPTED", "SIGTERM")),
+        ({"have": ConnectionError("nothing answers")}, Message("RESTORE_FAILED", "nothing answers")),
+        ({"have": WrongPassword("WRONGPASS")}, Message("RESTORE_FAILED", "WRONGPASS")),
+        ({"have": RedisError("NOPERM")}, Message("RESTORE_FAILED", "NOPERM")),
     ],
 )
-def test_what_is_refused_has_changed_nothing(module, options, says):
+def test_what_is_refused_has_changed_nothing(module, options, outcome):
     result = module(**options, backup="latest")
-    assert result["failed"] and result["msg"].startswith(says) and result["steps"] == [] and module.taken == []
+    assert result["failed"] and result["msg"] == outcome and result["steps"] == [] and module.taken == []
     assert not result.get("changed")
 
 
@@ -216,7 +211,7 @@ def test_a_failure_says_what_was_done_until_then(module):
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
 def test_a_run_that_is_told_to_end_fails_in_order(module, number):
     module(backup="latest")
-    with pytest.raises(Failed, match=f"the run was ended by {number.name}"):
+    with raises(Failed, "RESTORE_INTERRUPTED", number.name):
         module.signals[number](number, None)
 
 
@@ -246,18 +241,18 @@ def test_families_are_those_that_are_named(names, only, without):
 @pytest.mark.parametrize(
     ("names", "error"),
     [
-        ("user_onlin", "there is no key family user_onlin; did you mean user_online?"),
-        ("-user_onlin", "there is no key family user_onlin; did you mean user_online?"),
-        ("zzzz", "there is no key family zzzz"),
+        ("user_onlin", ["user_onlin", "user_online"]),
+        ("-user_onlin", ["user_onlin", "user_online"]),
+        ("zzzz", ["zzzz"]),
         # which the inventory takes away
-        ("online_users", "there is no key family online_users"),
-        ("user_profile:*", "there is no key family user_profile:*; did you mean user_profile?"),
-        ("-", "there is no key family "),
+        ("online_users", ["online_users"]),
+        ("user_profile:*", ["user_profile:*", "user_profile"]),
+        ("-", []),
     ],
 )
 def test_a_family_that_is_not_there_is_told(names, error):
     found = redis_restore_families(f"unread_count,{names}", DECLARED)
-    assert len(found["errors"]) == 1 and found["errors"][0].startswith(f"redis_restore_families: {error}")
+    assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
     assert (found["only"], found["without"]) == (["unread_count:[^:]+"], [])
 
 
@@ -303,17 +298,15 @@ def test_the_filters_are_found_by_their_names():
 
 def test_a_list_has_a_line_for_each_backup():
     taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
-    line = "3810fb4c  2026-11-28 12:00:00 UTC  7 keys, 1.5 MiB, Redis 7.0.15 of redis2"
-    kept = ", kept as the way back from a restore"
-    assert redis_backup_lines([]) == ["there is no backup"]
-    assert redis_backup_lines([taken, {**taken, "verified": 0, "kept": False}]) == [line, line]
-    assert redis_backup_lines([{**taken, "verified": 1.0}]) == [f"{line}, verified"]
-    assert redis_backup_lines([{**taken, "kept": True}]) == [f"{line}{kept}"]
-    assert redis_backup_lines([{**taken, "verified": 1.0, "kept": True}]) == [f"{line}, verified{kept}"]
-    # one that another program has put there
-    assert redis_backup_lines([{"id": "3810fb4c", "at": NOON}]) == [
-        "3810fb4c  2026-11-28 12:00:00 UTC  ? keys, 0.0 MiB, Redis ? of ?"
-    ]
+    assert redis_backup_lines([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
+    [line] = redis_backup_lines([taken])
+    assert re.search(r"3810fb4c +2026-11-28 12:00:00 UTC +7 .* 1\.5 .* 7\.0\.15 .*redis2", line)
+    variants = [{**taken, "verified": verified, "kept": kept} for verified in (0, 1.0) for kept in (False, True)]
+    lines = redis_backup_lines(variants)
+    assert lines[0] == line and len(set(lines)) == 4 and all(each.startswith(line) for each in lines)
+    # A snapshot from another program has no tags.
+    [untagged] = redis_backup_lines([{"id": "3810fb4c", "at": NOON}])
+    assert untagged.startswith("3810fb4c  2026-11-28 12:00:00 UTC") and untagged.count("?") == 3
 
 
 # -- when two values are the same

@@ -51,7 +51,7 @@ def _restored(job, folder, backup, target):
     free = shutil.disk_usage(beside).free
     if free < backup["bytes"] + SPARE:
         raise BackupFailed(
-            f"[BACKUP_DISK_SPACE_LOW] {beside} has {free >> 20} MiB free, "
+            f"[BACKUP_NO_SPACE] {beside} has {free >> 20} MiB free, "
             f"and the restored node takes {backup['bytes'] >> 20} MiB: make room,"
             " or write verify: '' into citus_backup, and try it elsewhere"
         )

@@ -69,7 +69,7 @@ def room(path, expected):
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < expected + SPARE:
         raise BackupFailed(
-            f"[BACKUP_DISK_SPACE_LOW] {os.path.dirname(path)} has {free >> 20} MiB free, "
+            f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, "
             f"and the copy may need {(expected + SPARE) >> 20} MiB"
         )
 

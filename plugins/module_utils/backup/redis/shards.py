@@ -38,7 +38,7 @@ def elected(job, client):
             break
         time.sleep(1)
     if not shard or not shard.slots:
-        return Election(False, "primary", f"{job.host} serves no slots")
+        return Election(False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots")
     in_sync = sync_probe(job.cluster_password, job.user)
     return elect(replication, job.host, with_its_keys(job.nodes, shard), in_sync)
 

@@ -105,7 +105,7 @@ class Restore:
         free = shutil.disk_usage(beside).free
         if free < self.plan["bytes"] + SPARE:
             raise Refused(
-                f"[RESTORE_DISK_SPACE_LOW] {beside} has {free >> 20} MiB free, "
+                f"[RESTORE_NO_SPACE] {beside} has {free >> 20} MiB free, "
                 f"and the restored data takes {self.plan['bytes'] >> 20} MiB"
                 " beside that of now: make room first"
             )

@@ -106,7 +106,6 @@ def describe(step: Step, want: Want, hosts, sentinels) -> str:
     what = f"backup {snapshot['id']} ({snapshot.get('keys', '?')} keys)"
     if snapshot.get("moment"):
         what += time.strftime(" as of %Y-%m-%d %H:%M:%S UTC", time.gmtime(snapshot["moment"]))
-    less = " without what is left out" if want["only"] or want["without"] else ""
     sentinel = sentinels.get(step.get("endpoint"), "")
     return {
         "fetch": (
@@ -116,7 +115,9 @@ def describe(step: Step, want: Want, hosts, sentinels) -> str:
         "hold": f"[RESTORE_SUSPEND_FAILOVER] keep the Sentinel of {sentinel} from failing over",
         "close": f"[RESTORE_BLOCK_WRITES] refuse writes at {host}",
         "save": f"[RESTORE_SAVE_CURRENT_DATA] save what {host} has now into the repository, as the way back",
-        "load": f"[RESTORE_LOAD] load {what}{less} into {host}",
+        "load": f"[RESTORE_LOAD_FILTERED] load {what} without what is left out into {host}"
+        if want["only"] or want["without"]
+        else f"[RESTORE_LOAD] load {what} into {host}",
         "follow": (
             f"[RESTORE_WAIT_FOR_REPLICAS] wait until {', '.join(replicas)} {'have' if len(replicas) > 1 else 'has'} it"
         )

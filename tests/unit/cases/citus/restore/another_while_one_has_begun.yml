@@ -1,4 +1,3 @@
 want: {to: evening}
 have: {journals: {db2: {state: replaced, point: noon}}}
-refused:
-  - 'citus_restore_to: a restore to noon has begun, and no client is let in; write noon, and it goes on'
+refused: [[RESTORE_IN_PROGRESS, noon, citus_restore_to]]

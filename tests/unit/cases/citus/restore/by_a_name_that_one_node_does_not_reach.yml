@@ -1,3 +1,3 @@
 want: {to: evening}
 have: {points: {evening: {nodes: {"1": [db2, 2, 0/8000000, []]}}}}
-refused: ['citus_restore_to: the repository has no backup of db2 that leads to evening']
+refused: [[RESTORE_BASE_BACKUP_MISSING, db2, evening, citus_restore_to]]

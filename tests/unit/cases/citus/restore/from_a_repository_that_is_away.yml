@@ -1,2 +1,2 @@
-have: {away: the repository does not answer}
-refused: ['citus_restore_to: the repository does not answer']
+have: {away: '[BACKUP_REPOSITORY_UNREACHABLE] timeout'}
+refused: [[BACKUP_REPOSITORY_UNREACHABLE, citus_restore_to, timeout]]

@@ -1,2 +1,2 @@
 want: {source: prod1}
-refused: ['citus_restore_to: the repository has no restore point']
+refused: [[RESTORE_NO_POINTS, citus_restore_to]]

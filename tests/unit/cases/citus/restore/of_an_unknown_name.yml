@@ -1,2 +1,2 @@
 want: {to: evning}
-refused: ['citus_restore_to: there is no restore point evning; did you mean evening?']
+refused: [[RESTORE_POINT_NOT_FOUND, [evning, evening], citus_restore_to]]

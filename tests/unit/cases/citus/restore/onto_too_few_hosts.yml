@@ -1,5 +1,2 @@
 want: {nodes: {db3: gone}}
-refused:
-  - >-
-    citus_restore_to: evening is of 3 nodes (db1, db2, db3), and the inventory has 2 (db1, db2); a cluster comes back with as
-    many as it had
+refused: [[RESTORE_NODE_COUNT_MISMATCH, evening, [3, db1, db2, db3, 2, db1, db2], citus_restore_to]]

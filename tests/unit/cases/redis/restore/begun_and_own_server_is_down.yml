@@ -4,4 +4,4 @@ have:
   nodes: {r1: {answers: false, why: nothing answers}}
   settings: null
   journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
-refused: the instance on this machine does not answer (nothing answers); start it first
+refused: [RESTORE_INSTANCE_UNREACHABLE, nothing answers]

@@ -4,11 +4,11 @@ have:
   patience: {s1: 1000005000, s2: 1000005000, s3: 1000005000}
   journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
 steps:
-  - fetch backup 3810fb4c (7 keys) to redis1, load it into a server of its own and compare it with what was noted
-  - load backup 3810fb4c (7 keys) into redis1
-  - wait until redis2, redis3 have it
-  - compare the keys of redis1, redis2, redis3 with those of the backup
-  - take writes at redis1 again
-  - let the Sentinel of redis1 fail over again
-  - let the Sentinel of redis2 fail over again
-  - let the Sentinel of redis3 fail over again
+  - [RESTORE_FETCH, 3810fb4c, 7, redis1]
+  - [RESTORE_LOAD, 3810fb4c, 7, redis1]
+  - [RESTORE_WAIT_FOR_REPLICAS, redis2, redis3]
+  - [RESTORE_VERIFY, redis1, redis2, redis3]
+  - [RESTORE_ALLOW_WRITES, redis1]
+  - [RESTORE_RESUME_FAILOVER, redis1]
+  - [RESTORE_RESUME_FAILOVER, redis2]
+  - [RESTORE_RESUME_FAILOVER, redis3]

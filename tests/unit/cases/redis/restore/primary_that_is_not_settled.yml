@@ -1,2 +1,2 @@
-have: {settled: false, why: the Sentinels of cache do not agree on the primary}
-refused: the Sentinels of cache do not agree on the primary
+have: {settled: false, why: '[SENTINEL_PRIMARY_DISAGREEMENT] cache'}
+refused: [SENTINEL_PRIMARY_DISAGREEMENT, cache]

@@ -1,15 +1,15 @@
 have: {nodes: {r1: {offset: 1048676}, r2: {offset: 1048676}}}
 steps:
-  - fetch backup 3810fb4c (7 keys) to redis1, load it into a server of its own and compare it with what was noted
-  - keep the Sentinel of redis1 from failing over
-  - keep the Sentinel of redis2 from failing over
-  - keep the Sentinel of redis3 from failing over
-  - refuse writes at redis1
-  - save what redis1 has now into the repository, as the way back
-  - load backup 3810fb4c (7 keys) into redis1
-  - wait until redis2, redis3 have it
-  - compare the keys of redis1, redis2, redis3 with those of the backup
-  - take writes at redis1 again
-  - let the Sentinel of redis1 fail over again
-  - let the Sentinel of redis2 fail over again
-  - let the Sentinel of redis3 fail over again
+  - [RESTORE_FETCH, 3810fb4c, 7, redis1]
+  - [RESTORE_SUSPEND_FAILOVER, redis1]
+  - [RESTORE_SUSPEND_FAILOVER, redis2]
+  - [RESTORE_SUSPEND_FAILOVER, redis3]
+  - [RESTORE_BLOCK_WRITES, redis1]
+  - [RESTORE_SAVE_CURRENT_DATA, redis1]
+  - [RESTORE_LOAD, 3810fb4c, 7, redis1]
+  - [RESTORE_WAIT_FOR_REPLICAS, redis2, redis3]
+  - [RESTORE_VERIFY, redis1, redis2, redis3]
+  - [RESTORE_ALLOW_WRITES, redis1]
+  - [RESTORE_RESUME_FAILOVER, redis1]
+  - [RESTORE_RESUME_FAILOVER, redis2]
+  - [RESTORE_RESUME_FAILOVER, redis3]

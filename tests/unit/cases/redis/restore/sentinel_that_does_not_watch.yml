@@ -1,2 +1,2 @@
 have: {sentinels: {s3: {primary: null}}, patience: {s3: null}}
-refused: the Sentinel of redis3 does not watch cache
+refused: [RESTORE_SENTINEL_NOT_MONITORING, redis3, cache]

@@ -1,2 +1,2 @@
 have: {sentinels: {s2: {answers: false, why: no route, primary: null}}, patience: {s2: null}}
-refused: "the Sentinel of redis2 does not answer (no route): it could fail over meanwhile"
+refused: [RESTORE_SENTINEL_UNREACHABLE, redis2, no route]

@@ -5,10 +5,10 @@ want:
     sentinels: []
 have: {nodes: {r2: gone, r3: gone}, sentinels: {s1: gone, s2: gone, s3: gone}, patience: {s1: gone, s2: gone, s3: gone}}
 steps:
-  - fetch backup 3810fb4c (7 keys) to redis1, load it into a server of its own and compare it with what was noted
-  - refuse writes at redis1
-  - save what redis1 has now into the repository, as the way back
-  - load backup 3810fb4c (7 keys) into redis1
-  - wait until redis1 has it on disk
-  - compare the keys of redis1 with those of the backup
-  - take writes at redis1 again
+  - [RESTORE_FETCH, 3810fb4c, 7, redis1]
+  - [RESTORE_BLOCK_WRITES, redis1]
+  - [RESTORE_SAVE_CURRENT_DATA, redis1]
+  - [RESTORE_LOAD, 3810fb4c, 7, redis1]
+  - [RESTORE_WAIT_FOR_DISK, redis1]
+  - [RESTORE_VERIFY, redis1]
+  - [RESTORE_ALLOW_WRITES, redis1]
