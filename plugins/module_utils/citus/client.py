@@ -5,7 +5,7 @@ import os
 import pwd
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ..host.codes import with_default
 
 try:
     import psycopg2
