@@ -1,5 +1,5 @@
-# Three machines with two instances each: three primaries, a replica of each, none beside its primary. The fourth machine
-# joins with joined.yml, and leaves again.
+# Three shards on three machines, with mTLS and a firewall. The fourth machine stores the backups and is the untrusted client
+# in the firewall tests. joined.yml adds it to the cluster.
 all:
   vars:
     lab_network: cluster
@@ -18,6 +18,14 @@ all:
           vars:
             redis_deployment: feed
             redis_mode: cluster
+            redis_backup:
+              repository: sftp:ops@10.213.15.14:/home/ops/feed
+              password: 'throw-away#3\of$the{Depot}`für`'
+              ssh_key: "{{ lookup('ansible.builtin.file', __lab_state ~ '/id_ed25519') }}"
+              known_hosts: "{{ lookup('ansible.builtin.file', __lab_state ~ '/known_hosts') }}"
+              # The tests start the jobs.
+              schedule: yearly
+              verify: yearly
           hosts:
             feed1: {ansible_host: 10.213.15.11}
             feed2: {ansible_host: 10.213.15.12}

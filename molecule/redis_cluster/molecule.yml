@@ -1,2 +1,2 @@
-# Six instances on three machines, then eight on four: a cluster that grows, shrinks and fails over while clients write.
-# See .config/molecule/config.yml for the rest.
+# Redis Cluster: live changes, switchover, backup and restore, scaling, password rotation and the firewall.
+# See .config/molecule/config.yml for the shared settings.

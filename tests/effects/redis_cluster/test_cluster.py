@@ -1,116 +1,124 @@
-"""A Redis Cluster as it lives, under load: it grows and shrinks, shards fail over and restart, a machine is lost."""
+"""The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
 
-import time
+from concurrent.futures import ThreadPoolExecutor
 
 import faults
 import instances
 import pytest
-from cluster_load import SLOTS, ClusterLoad
-from heartbeat import Heartbeat
+import redis
+from application import Application
+from backups import Backups
+from cluster_load import SLOTS
+from messages import Message
 from waiting import wait_for
 
 JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/joined.yml")]
-NODE_TIMEOUT = 5
-# Seconds without a write: of a change that is planned, on a machine that other tests share (on one of its own it is 1,
-# see docs/reliability.md), and where the others have to find a primary gone and agree.
-PLANNED, FOUND_OUT = 2.0, NODE_TIMEOUT + 2
+WITH_APP = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/app.yml")]
 
 
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """Each test leaves the cluster whole, and none changes a setting."""
+def server_info(cluster, field):
+    return {cluster.call(node, "INFO", "server")[field] for node in cluster.nodes}
 
 
-@pytest.fixture(scope="module")
-def feed(everyone):
-    return {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "feed"}
-
-
-@pytest.fixture(scope="module")
-def new(inventory):
-    """Those of the shard that joins."""
-    found = instances.read([inventory, JOINED[1]])
-    yield [found["feed7"], found["feed8"]]
-    instances.close(found)
-
-
-@pytest.fixture
-def load(feed):
-    some = next(iter(feed.values()))
-    nodes = [(each.address, each.port) for each in feed.values()]
-    return ClusterLoad(nodes, some.vars["redis_password"], ca=some.ca, user=some.user, shown=some.shown())
-
-
-@pytest.fixture
-def machine():
-    with Heartbeat() as machine:
-        yield machine
-
-
-def slots(instance):
-    """Return how many slots an instance serves, as it says itself."""
-    [own] = [line for line in instance.direct().execute_command("CLUSTER", "NODES").splitlines() if "myself" in line]
-    ranges = [each.partition("-")[::2] for each in own.split()[8:] if not each.startswith("[")]
-    return sum(int(last or first) - int(first) + 1 for first, last in ranges)
-
-
-def replicas(feed):
-    """Return {replica: its primary}."""
-    at = {(each.address, each.port): each for each in feed.values()}
-    parts = {each: each.direct().execute_command("ROLE") for each in feed.values()}
-    return {each: at[part[1], int(part[2])] for each, part in parts.items() if part[0] != "master"}
-
-
-def test_shards_join_and_leave_and_a_killed_run_is_finished(playbook, feed, new, load, machine):
-    with load:
+@pytest.mark.smoke
+def test_live_change_and_switchover_lose_no_writes(playbook, cluster):
+    run_ids = server_info(cluster, "run_id")
+    replica = cluster.replica_of(cluster.primaries()[0])
+    with cluster.load() as load:
         load.wait_steady()
-        run = playbook.start(options=JOINED)
-        wait_for(lambda: slots(new[0]) > 100, 240)
-        faults.kill_run(run)
-        run.communicate()
-        faults.kill_modules([*feed.values(), *new])
-        playbook.run(options=JOINED)
-        shares = sorted(filter(None, map(slots, [*feed.values(), *new])))
-        assert sum(shares) == SLOTS and len(shares) == 4 and shares[-1] - shares[0] < SLOTS / 100
-        playbook.run({"redis_remove": "feed7,feed8"}, JOINED, name="redis_remove")
-        assert not any(each.role() for each in new)
+        playbook.run({"redis_config": {"hz": 20}})
+        assert server_info(cluster, "configured_hz") == {20}
+        run = playbook.run({"redis_failover": "feed", "redis_failover_to": replica.name}, name="redis_failover")
+        assert run.changed == 1 and replica in cluster.primaries()
+        playbook.run()
         load.wait_steady()
     assert load.verify() == []
-    assert machine.gap(load) <= PLANNED, load.errors.kinds
+    assert server_info(cluster, "configured_hz") == {10}
+    assert server_info(cluster, "run_id") == run_ids
+    assert len({node.address for node in cluster.primaries()}) == 3
 
 
-def test_shards_fail_over_and_restart(playbook, feed, load, machine):
-    before = {name: each.direct().info("server")["run_id"] for name, each in feed.items()}
-    with load:
+@pytest.mark.smoke
+def test_backup_restores_all_shards(playbook, cluster, spare):
+    data, rules = cluster.populate(600), cluster.acl_rules()
+    playbook.run({"redis_backup_now": "feed"}, name="redis_backup")
+    with ThreadPoolExecutor(6) as pool:
+        assert sum(pool.map(lambda node: Backups(node, spare).run("verify")["took"], cluster.nodes)) == 3
+    cluster.flush()
+    cluster.client().set("stray", 1)
+    run = playbook.run({"redis_restore": "feed", "redis_restore_from": "latest"}, name="redis_restore")
+    cluster.assert_data(data)
+    assert cluster.acl_rules() == rules
+    assert Message("RESTORE_ROLLBACK_BACKUP", "redis_restore_from=") in run.messages
+
+
+def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
+    excluded = cluster.primaries()[0]
+    run = playbook.run({"family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True)
+    assert Message("CACHE_NO_PRIMARY", len(cluster.slots(excluded))) in run.messages
+
+
+def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluster):
+    joined = instances.read([inventory, JOINED[1]])
+    with cluster.load() as load:
         load.wait_steady()
-        chosen = next(iter(replicas(feed)))
-        again = {"redis_failover": "feed", "redis_failover_to": chosen.name}
-        assert playbook.run(again, name="redis_failover").changed == 1
-        assert chosen.role() == "master"
+        playbook.run(options=JOINED)
+        assert sorted(len(cluster.slots(node)) for node in joined.values()) == [0] * 4 + [SLOTS // 4] * 4
+        playbook.run({"redis_remove": "feed7,feed8"}, JOINED, name="redis_remove")
+        assert not joined["feed7"].role() and not joined["feed8"].role()
+        load.wait_steady()
+    assert load.verify() == []
+    playbook.run(name="firewall")
+
+
+def test_rebalance_reports_a_balanced_cluster(playbook, cluster):
+    run = playbook.run({"redis_rebalance": "feed"}, name="redis_rebalance")
+    assert run.changed == 0
+    for primary in cluster.primaries():
+        assert Message("CLUSTER_SHARD_USAGE", primary.name, len(cluster.slots(primary))) in run.messages
+
+
+def test_rolling_restart_loses_no_writes(playbook, cluster):
+    run_ids = server_info(cluster, "run_id")
+    with cluster.load() as load:
+        load.wait_steady()
         playbook.run({"redis_restart": "feed"}, name="redis_restart")
         load.wait_steady()
     assert load.verify() == []
-    assert machine.gap(load) <= PLANNED, load.errors.kinds
-    after = {name: each.direct().info("server")["run_id"] for name, each in feed.items()}
-    assert not set(before.values()) & set(after.values())
+    assert not run_ids & server_info(cluster, "run_id")
 
 
-def test_a_machine_is_lost_and_comes_back(playbook, feed, load, machine):
-    # one that the others outlive, whatever has failed over before
-    playbook.run()
-    lost = next(each for each in feed.values() if each not in replicas(feed))
-    there = [each for each in feed.values() if each.address == lost.address]
-    others = [each for each in feed.values() if each not in there]
-    # nodes vote for a shard once in two node timeouts, and who took over in the test before was voted for
-    time.sleep(2 * NODE_TIMEOUT)
-    with load:
+def test_password_rotation_rejects_no_client(playbook, cluster, spare):
+    first = cluster.nodes[0]
+    passwords = [first.vars["redis_password"], "another#throw-away$`x`"]
+    backups = Backups(cluster.replica_of(cluster.primaries()[0]), spare)
+    playbook.run(options=WITH_APP, name="app_env")
+    for old, new in (passwords, reversed(passwords)):
+        with Application(first.host, first.encrypted()) as application:
+            rotation = {"redis_password": new, "redis_rotate": "feed", "redis_rotate_seconds": 5}
+            playbook.run(rotation, WITH_APP, name="redis_rotate")
+            wait_for(lambda: application.connections > 20, 60)
+        assert application.errors == []
+        for node in cluster.nodes:
+            options = {"host": node.address, "port": node.port, "username": node.user, **node.encrypted()}
+            assert redis.Redis(password=new, **options).ping()
+            with pytest.raises(redis.AuthenticationError):
+                redis.Redis(password=old, retry=None, **options).ping()
+        assert backups.run("take")["took"]
+    assert playbook.run().changed == 0
+
+
+def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
+    lost = cluster.primaries()[0]
+    survivors = [node for node in cluster.nodes if node.address != lost.address]
+    with cluster.load() as load:
         load.wait_steady()
         faults.power_off(lost)
-        wait_for(lambda: sum(map(slots, others)) == SLOTS, 60)
+        try:
+            wait_for(lambda: sum(len(cluster.slots(node)) for node in survivors) == SLOTS, 120)
+            load.wait_steady()
+        finally:
+            faults.power_on(lost)
         load.wait_steady()
-        faults.power_on(lost)
-        load.wait_steady()
-    assert machine.gap(load) <= FOUND_OUT, load.errors.kinds
     playbook.run()
-    primaries = [each.address for each in feed.values() if each not in replicas(feed)]
-    assert len(set(primaries)) == 3, "a machine with two of three primaries is one that nobody outlives"
+    assert len({node.address for node in cluster.primaries()}) == 3

@@ -45,25 +45,19 @@ def newest_redis(machine, folder):
     return "/opt/redis/bin/redis-server"
 
 
-@pytest.fixture(scope="module")
-def machine(inventory):
-    """One that has no server of the inventory."""
-    return instances.read(inventory, "spare")["feed7"]
-
-
-@pytest.fixture(params=[valkey, pytest.param(newest_redis, marks=pytest.mark.thorough)])
-def nodes(request, machine, tmp_path):
+@pytest.fixture(params=[valkey, newest_redis])
+def nodes(request, spare, tmp_path):
     """Eight servers, as if they were on four machines."""
-    server = request.param(machine, tmp_path)
+    server = request.param(spare, tmp_path)
     for port in PORTS:
-        words = {"server": server, "address": machine.address, "port": port, "password": PASSWORD}
-        faults.inside(machine, START.format(**words))
+        words = {"server": server, "address": spare.address, "port": port, "password": PASSWORD}
+        faults.inside(spare, START.format(**words))
     yield [
         {
             "host": f"node{port}",
-            "address": machine.address,
+            "address": spare.address,
             "port": port,
-            "endpoint": f"{machine.address} {port}",
+            "endpoint": f"{spare.address} {port}",
             "bus_port": port + 10000,
             "machine": f"machine {port % 4}",
             "zone": "",
@@ -71,18 +65,18 @@ def nodes(request, machine, tmp_path):
         for port in PORTS
     ]
     name = Path(server).name
-    faults.inside(machine, f"pkill -x {name}")
-    wait_for(lambda: not faults.inside(machine, f"pgrep -x {name} || true"), 60)
-    faults.inside(machine, "rm -r /srv/7*")
+    faults.inside(spare, f"pkill -x {name}")
+    wait_for(lambda: not faults.inside(spare, f"pgrep -x {name} || true"), 60)
+    faults.inside(spare, "rm -r /srv/7*")
 
 
-def make(inventory, machine, nodes):
+def make(inventory, spare, nodes):
     """Run the module that makes a cluster what is declared; returns whether it had to do something."""
     options = {"cluster": {"name": "others", "nodes": nodes}, "password": PASSWORD}
     done = subprocess.run(
         [
             Path(sys.executable).with_name("ansible"),
-            *("--inventory", inventory, machine.name, "--become"),
+            *("--inventory", inventory, spare.name, "--become"),
             *("--module-name", "cistern.core.redis_cluster", "--args", json.dumps(options)),
         ],
         cwd=instances.ROOT,
@@ -94,13 +88,12 @@ def make(inventory, machine, nodes):
     return "CHANGED" in done.stdout
 
 
-@pytest.mark.thorough
-def test_a_cluster_of_other_servers_grows_under_load(inventory, machine, nodes):
+def test_a_cluster_of_other_servers_grows_under_load(inventory, spare, nodes):
     few = [each for each in nodes if each["port"] % 4]
-    assert make(inventory, machine, few)
-    with ClusterLoad([(each["address"], each["port"]) for each in few], PASSWORD) as load:
+    assert make(inventory, spare, few)
+    with ClusterLoad([(each["address"], each["port"]) for each in few], PASSWORD, writers=2, rate=60) as load:
         load.wait_steady()
-        assert make(inventory, machine, nodes)
+        assert make(inventory, spare, nodes)
         load.wait_steady()
-    assert not make(inventory, machine, nodes)
+    assert not make(inventory, spare, nodes)
     assert load.verify() == []

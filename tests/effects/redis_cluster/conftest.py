@@ -1,0 +1,26 @@
+"""Fixtures for the redis_cluster scenario. Tests that need no booted hosts are in tests/integration/cluster."""
+
+import instances
+import pytest
+from cluster_view import ClusterView
+
+
+@pytest.fixture(autouse=True)
+def as_the_inventory_says():
+    """Disable the converge run after each test. These tests revert their own changes."""
+
+
+@pytest.fixture
+def cluster(everyone):
+    """A ClusterView of the healthy cluster."""
+    first = everyone["feed1"]
+    login = {"password": first.vars["redis_password"], "user": first.user, "ca": first.ca, "shown": first.shown()}
+    view = ClusterView(list(everyone.values()), lambda node: node.direct(seconds=30), **login)
+    view.wait_until_healthy()
+    return view
+
+
+@pytest.fixture(scope="session")
+def spare(inventory):
+    """The machine outside the cluster."""
+    return instances.read(inventory, "spare")["feed7"]
