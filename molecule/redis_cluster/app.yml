@@ -3,6 +3,7 @@ all:
   children:
     app:
       vars:
+        app_env_redis_user: app
         app_env_path: /srv/app/.env
         app_env_owner: ops
         app_env_group: ops

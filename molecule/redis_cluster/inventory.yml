@@ -9,6 +9,8 @@ all:
     redis_tls: required
     redis_tls_clients: both             # two instances of a machine share what its programs show
     redis_default_user: false
+    redis_users:
+      - {name: app, rules: "~* &* +@all", password: "app {{ redis_password }}"}
     firewall_enabled: true
     firewall_allow: [10.213.15.1]       # this machine, whose tests are clients
   children:

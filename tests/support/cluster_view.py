@@ -5,7 +5,7 @@ from contents import contents
 from waiting import wait_for
 
 # MIGRATE sends the remaining TTL, so the transfer time delays a key's expiry.
-EXPIRY_TOLERANCE_MS = 30_000
+EXPIRY_TOLERANCE_MS = 3000
 
 
 class ClusterView:
@@ -83,7 +83,7 @@ class ClusterView:
         for primary in self.primaries():
             self.call(primary, "FLUSHALL")
 
-    def populate(self, count=6000):
+    def populate(self, count):
         """Replace all data with strings and hashes, half of which expire. Return dump()."""
         self.flush()
         with self.client() as client:

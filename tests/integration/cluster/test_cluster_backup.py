@@ -1,0 +1,93 @@
+"""A cluster backup contains all shards, and a restore sends each key to the current owner of its slot."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
+from local_backups import backup_settings, install_backups, kill_current_process, run_until_killed
+from local_cluster import LocalCluster
+from messages import Message
+from waiting import wait_for
+
+
+@pytest.fixture(scope="module")
+def shared_cluster(module_network):
+    # Jobs belong to one backup only if they start in the same schedule interval.
+    return LocalCluster(module_network, redis_backup=backup_settings(module_network, "feed", schedule="yearly"))
+
+
+@pytest.fixture(scope="module")
+def jobs(shared_cluster):
+    return install_backups(shared_cluster.deployment)
+
+
+def run_together(jobs, operation):
+    """Start a job on all hosts at once, as their timers do. Return the number of hosts that processed a shard."""
+    with ThreadPoolExecutor(len(jobs)) as pool:
+        return sum(pool.map(lambda job: job.run(operation)["took"], jobs.values()))
+
+
+@pytest.fixture(scope="module")
+def data(shared_cluster, jobs):
+    """The contents of the latest backup."""
+    populated = shared_cluster.populate(3600)
+    assert run_together(jobs, "take") == 3
+    return populated
+
+
+def test_restores_all_shards_and_can_roll_back(cluster, jobs, data):
+    rules = cluster.acl_rules()
+    assert run_together(jobs, "verify") == 3
+    cluster.client().set("stray", 1)
+    assert jobs["feed2"].restore()["why"] == Message("RESTORE_ON_OTHER_HOST", "feed1")
+    result = jobs["feed1"].restore()
+    cluster.assert_data(data)
+    assert cluster.acl_rules() == rules
+    assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_from={result['way_back']}") in result["steps"]
+    jobs["feed1"].restore(result["way_back"])
+    assert list(cluster.dump()) == ["stray"]
+
+
+def test_next_run_finishes_a_killed_restore(cluster, jobs, data):
+    # Sender.compare() first runs after the keys of one shard have been sent.
+    with mock.patch.object(Sender, "compare", kill_current_process):
+        run_until_killed(jobs["feed1"].restore)
+    client = cluster.client()
+    with pytest.raises(redis.exceptions.NoPermissionError):
+        client.set("stray", 1)
+    assert client.get("missing") is None
+    jobs["feed1"].restore()
+    cluster.assert_data(data)
+    assert client.set("stray", 1)
+
+
+def test_restores_into_a_cluster_with_more_shards(cluster, jobs, data):
+    added = cluster.start_shard()
+    cluster.configure()
+    assert len(cluster.primaries()) == 4
+    jobs["feed1"].configure()
+    jobs["feed1"].restore()
+    cluster.assert_data(data)
+    cluster.remove(added)
+    jobs["feed1"].configure()
+    cluster.assert_data(data)
+
+
+def test_backup_is_complete_if_a_primary_crashes(cluster, jobs):
+    data = cluster.populate(600)
+    crashed = cluster.primaries()[0]
+    replica = cluster.replica_of(crashed)
+    with ThreadPoolExecutor(1) as pool:
+        backup = pool.submit(run_together, {name: job for name, job in jobs.items() if name != crashed.name}, "take")
+        time.sleep(0.3)
+        crashed.service.kill()
+        assert backup.result() == 3
+    wait_for(replica.is_primary, 120)
+    crashed.service.start()
+    cluster.wait_until_healthy()
+    cluster.flush()
+    jobs["feed1"].restore()
+    cluster.assert_data(data)

@@ -1,0 +1,87 @@
+"""Resharding and failover while clients write."""
+
+import multiprocessing
+import signal
+
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
+from cluster_load import SLOTS
+from local_host import ModuleFailed
+from messages import Message, raises
+from waiting import wait_for
+
+
+def test_switchover_loses_no_writes(cluster):
+    primary = cluster.primaries()[0]
+    replica = cluster.replica_of(primary)
+    with raises(ModuleFailed, "CLUSTER_FORCE_NOT_NEEDED", primary.name):
+        cluster.switch_over(replica, force=True)
+    with cluster.load() as load:
+        load.wait_steady()
+        assert cluster.switch_over(replica)["steps"] == [Message("CLUSTER_FAILOVER", [primary.name, replica.name])]
+        load.wait_steady()
+    assert load.verify() == []
+    assert primary.is_replica_of(replica)
+    assert not cluster.switch_over(replica)["changed"]
+    assert not cluster.configure()["changed"]
+
+
+def test_next_run_finishes_a_killed_resharding(cluster):
+    data = cluster.populate(1200)
+    added = cluster.start_shard()
+    context = multiprocessing.get_context("fork")
+    load_started = context.Event()
+
+    def reshard_until_killed():
+        migrate_keys = Mover.keys
+
+        def migrate_and_die(mover, slot, count):
+            migrate_keys(mover, slot, count)
+            if count and len(cluster.slots(added[0])) > 100:
+                signal.raise_signal(signal.SIGKILL)
+
+        Mover.keys = migrate_and_die
+        load_started.wait()
+        cluster.configure()
+
+    # Fork before the workload starts its threads.
+    process = context.Process(target=reshard_until_killed, daemon=True)
+    process.start()
+    load = cluster.load()
+    load.nodes = load.nodes[: -len(added)]
+    with load:
+        load.wait_steady()
+        load_started.set()
+        process.join(300)
+        assert process.exitcode == -signal.SIGKILL
+        assert cluster.configure()["changed"]
+        assert [len(cluster.slots(node)) for node in cluster.primaries()] == [SLOTS // 4] * 4
+        assert not cluster.configure()["changed"]
+        cluster.remove(added)
+        load.wait_steady()
+    assert load.verify() == []
+    assert data.keys() <= cluster.dump().keys()
+
+
+def test_rebalancing_by_keys_preserves_data(cluster):
+    cluster.populate(1200)
+    emptied = cluster.primaries()[0]
+    emptied.call("FLUSHALL")
+    data = cluster.dump()
+    assert cluster.configure(balance="keys", check=True)["changed"] and emptied.call("DBSIZE") == 0
+    cluster.configure(balance="keys")
+    assert max(node.call("DBSIZE") for node in cluster.primaries()) <= 1.05 * len(data) / 3
+    cluster.assert_data(data)
+    assert not cluster.configure(balance="keys")["changed"]
+
+
+def test_automatic_failover_is_not_reverted(cluster):
+    data = cluster.populate(600)
+    primary = cluster.primaries()[0]
+    replica = cluster.replica_of(primary)
+    primary.service.kill()
+    wait_for(replica.is_primary, 120)
+    primary.service.start()
+    cluster.wait_until_healthy()
+    assert not cluster.configure()["changed"]
+    assert primary.is_replica_of(replica)
+    cluster.assert_data(data)

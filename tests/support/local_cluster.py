@@ -1,0 +1,46 @@
+"""A Redis Cluster on loopback, created and changed by the collection's modules."""
+
+from unittest import mock
+
+from cluster_view import ClusterView
+from local_deployment import Deployment
+from local_redis import PASSWORD
+
+
+class LocalCluster(ClusterView):
+    """Three shards with one replica each. `variables` are group variables of the deployment."""
+
+    def __init__(self, network, **variables):
+        self.deployment = Deployment(network, 6, name="feed", redis_mode="cluster", **variables).converge()
+        super().__init__(self.deployment.instances, lambda node: node.client(), password=PASSWORD)
+        self.wait_until_healthy()
+
+    def configure(self, **options):
+        """Run redis_cluster with a poll interval long enough to move all slots in one call."""
+        return self.deployment.configure_cluster(**{"poll": 600, **options})
+
+    def start_shard(self):
+        """Add two nodes to the inventory and start them. They join with the next configure()."""
+        nodes = [self.deployment.add_instance() for _ in range(2)]
+        for node in nodes:
+            node.configure()
+        return nodes
+
+    def remove(self, nodes):
+        """Move all slots off these nodes, stop them, and remove them from the cluster and the inventory."""
+        names = {node.name for node in nodes}
+        leaving = [member for member in self.deployment.describe()["nodes"] if member["host"] in names]
+        for node in nodes:
+            self.nodes.remove(node)
+        cluster = {"name": "feed", "nodes": self.deployment.describe()["nodes"], "leaving": leaving}
+        self.configure(cluster=cluster)
+        for node in nodes:
+            node.service.stop()
+        self.configure(cluster=cluster)
+
+    def switch_over(self, replica, **options):
+        """Run redis_failover."""
+        deployment = {key: self.deployment.describe()[key] for key in ("name", "mode", "nodes")}
+        arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD, **options}
+        with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
+            return replica.host.run("redis_failover", arguments)
