@@ -34,4 +34,4 @@ all:
         app1: {ansible_host: 10.213.17.14}
     spare:
       hosts:
-        stranger: {ansible_host: 10.213.17.13}
+        outsider: {ansible_host: 10.213.17.13}

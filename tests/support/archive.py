@@ -27,7 +27,7 @@ for package in redis-server redis-tools; do
     [ -z "HOLE" ] || { zcat $log | sed 's/HOLE/a hole/' > changelog; gzip -nc changelog > $log; }
     # the program differs as well, as another build's would: a few bytes after its end
     [ $package != redis-tools ] || echo VERSION >> $package/usr/bin/redis-check-rdb
-    dpkg-deb --root-owner-group --build $package /srv/archive/pool/${package}_VERSION-1archive.deb > /dev/null
+    dpkg-deb --root-owner-group -Znone --build $package /srv/archive/pool/${package}_VERSION-1archive.deb > /dev/null
 done
 rm -r "$work"
 """
@@ -40,7 +40,8 @@ def publish(instance, version, hole=""):
 
 
 def main(inventory, version, hole=""):
-    for instance in instances.read(inventory).values():
+    machines = {instance.address: instance for instance in instances.read(inventory).values()}
+    for instance in machines.values():
         apt_archive.prepare(instance)
         apt_archive.serve(instance)
         publish(instance, version, hole)

@@ -1,13 +1,19 @@
-"""Redis from a repository of one's own: what the pin and the hold keep, and what an upgrade costs."""
+"""Redis from a custom APT repository: pinning, holds, known vulnerabilities and upgrades.
+
+The tests run in file order, because the upgrade from 7.0.15 to 7.0.16 cannot be undone.
+"""
 
 import re
 
 import archive
 import doctor_look
+import pytest
+from messages import Message
 
 KEYS = 1000
-# By it, whoever reaches a port that speaks TLS gets in. molecule/redis_repository/prepare.yml makes a package with it.
-HOLE = "CVE-2026-81934"
+OLD, NEW = "5:7.0.15-1archive", "5:7.0.16-1archive"
+# Exploitable through a TLS port. molecule/redis_repository/prepare.yml removes it from the old package's changelog.
+CVE = "CVE-2026-81934"
 # An upgrade of everything, from this repository alone: what else a distribution has is another matter.
 UPGRADE = """
 mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root/sources
@@ -24,7 +30,7 @@ Unattended-Upgrade::Origins-Pattern { "site=127.0.0.1"; };
 END
 apt-mark unhold redis-server redis-tools
 unattended-upgrade --verbose
-apt-get install -qy --reinstall libssl3
+apt-get install -qy --reinstall "$(dpkg-query --search '*/libssl.so.3' | cut -d: -f1 | head -1)"
 unset NEEDRESTART_SUSPEND
 needrestart -r a
 apt-mark hold redis-server redis-tools
@@ -37,74 +43,92 @@ def installed(instance):
     ).splitlines()
 
 
-def test_it_comes_from_the_repository_and_is_held(everyone):
-    for instance in everyone.values():
-        assert installed(instance) == ["5:7.0.15-1archive hold"] * 2
+def snapshot(everyone):
+    return {name: (installed(instance), instance.pid()) for name, instance in everyone.items()}
 
 
-def test_a_host_with_a_source_and_a_pin_of_its_own_is_only_observed(playbook):
-    """The second run says what is to be read of such a host: nothing but the question, and no comparing of files."""
+@pytest.fixture(scope="module", autouse=True)
+def as_the_inventory_says(playbook):
+    """Restore the inventory's pin once, after the last test."""
+    yield
     playbook.run()
-    run = playbook.run()
-    assert run.changed == 0 and "Observe the machine" in run.output
-    assert "Write the repository" not in run.output and "Apply files" not in run.output
 
 
-def test_the_key_vouches_for_this_repository_alone(everyone):
-    for instance in everyone.values():
-        source = instance.run("cat /etc/apt/sources.list.d/cistern-redis.sources")
-        assert "Signed-By: /etc/apt/keyrings/cistern-redis.asc" in source
-        assert not instance.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
+@pytest.fixture(scope="module")
+def machine(everyone):
+    """The host of both instances, whose repository now offers a newer version."""
+    host = everyone["pinned"]
+    archive.publish(host, "7.0.16")
+    host.run("apt-get update -q")
+    return host
 
 
-def test_a_known_hole_is_told_and_keeps_tls_off(everyone, playbook, inventory, tmp_path):
-    told = f"redis-server 5:7.0.15-1archive has holes that were known on .*{HOLE}"
-    assert re.search(told, playbook.run().output)
+@pytest.fixture(scope="module")
+def repeated_run(machine, playbook):
+    return playbook.run(options=["-vvv"])
+
+
+def test_hold_blocks_dist_upgrade(machine):
+    assert installed(machine) == [f"{OLD} hold"] * 2
+    machine.run(UPGRADE)
+    assert installed(machine) == [f"{OLD} hold"] * 2
+
+
+def test_key_is_trusted_for_this_repository_only(machine):
+    source = machine.run("cat /etc/apt/sources.list.d/cistern-redis.sources")
+    assert "Signed-By: /etc/apt/keyrings/cistern-redis.asc" in source
+    assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
+
+
+def test_repeated_run_only_observes(repeated_run):
+    assert repeated_run.changed == 0
+    assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
+
+
+def test_reports_known_vulnerability(repeated_run, playbook, inventory, tmp_path):
+    assert Message("REDIS_KNOWN_VULNERABILITIES", "redis-server", OLD, CVE) in repeated_run.messages
     assert ("redis-holes", "pinned") in doctor_look.look(playbook, inventory, tmp_path / "doctor.json").of("warning")
-    run = playbook.run({"redis_tls": "both"}, fails=True)
-    assert re.search(f"redis_tls .*5:7.0.15-1archive.*{HOLE}.* first", run.output), run.output
+
+
+def test_rejects_downgrade_and_tls_on_vulnerable_package(everyone, playbook):
+    before = snapshot(everyone)
+    run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
+    assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output
+    assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", "7.0.15"]) in run.messages, run.output
+    assert snapshot(everyone) == before
     for instance in everyone.values():
         assert instance.redis().config_get("tls-port") == {"tls-port": "0"}
 
 
-def test_an_upgrade_happens_when_the_inventory_says_so_and_keeps_the_keys(everyone, playbook):
-    for instance in everyone.values():
-        archive.publish(instance, "7.0.16")
-        instance.run("apt-get update -q")
-        instance.run(UPGRADE)
-        assert installed(instance) == ["5:7.0.15-1archive hold"] * 2, "the hold let an upgrade through"
-        client = instance.redis()
-        client.mset({f"message:{number}": number for number in range(KEYS)})
-    assert playbook.run().changed == 0
-    pids = {name: instance.pid() for name, instance in everyone.items()}
-    night = everyone["pinned"].run(NIGHT)
-    assert "Package redis-server is blacklisted" in night and "restart redis-server.service" in night, night
+def test_unattended_upgrades_neither_upgrade_nor_restart_redis(everyone, machine, playbook):
+    before = snapshot(everyone)
+    output = machine.run(NIGHT)
+    assert "Package redis-server is blacklisted" in output and "restart redis-server.service" in output, output
     run = playbook.check()
+    assert snapshot(everyone) == before
     for name, instance in everyone.items():
-        assert (instance.pid(), installed(instance)) == (pids[name], ["5:7.0.15-1archive hold"] * 2)
-        why = "its library lib(ssl|crypto).so.3 was replaced by an upgrade"
-        assert re.fullmatch(f"restart {instance.unit}: {why}", run.steps(name)[-1]), run.output
+        restarts = [Message("UNIT_RESTART", instance.unit, library) for library in ("libssl.so.3", "libcrypto.so.3")]
+        assert run.steps(name)[-1] in restarts, run.output
+
+
+def test_upgrade_restarts_instances_and_keeps_keys(everyone, machine, playbook):
+    for instance in everyone.values():
+        instance.redis().mset({f"message:{number}": number for number in range(KEYS)})
+    pids = {name: instance.pid() for name, instance in everyone.items()}
     run = playbook.run({"redis_version": "7.0.16"})
+    assert installed(machine) == [f"{NEW} hold"] * 2
     for name, instance in everyone.items():
-        assert installed(instance) == ["5:7.0.16-1archive hold"] * 2
-        assert run.steps(name)[-1] == f"restart {instance.unit}: its program was replaced by an upgrade"
+        # The reason is now the executable rather than a library.
+        assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit) and ".so" not in run.steps(name)[-1]
         assert instance.pid() != pids[name]
         assert instance.redis().dbsize() == KEYS
     run = playbook.run({"redis_version": "7.0.16"})
-    assert run.changed == 0 and HOLE not in run.output
-    # what the package has closed keeps TLS off no more
+    assert run.changed == 0 and CVE not in run.output
     assert playbook.check({"redis_version": "7.0.16", "redis_tls": "both"}).changed
 
 
-def test_a_version_that_nobody_offers_is_an_error_and_changes_nothing(everyone, playbook):
-    before = {name: (installed(instance), instance.pid()) for name, instance in everyone.items()}
+def test_rejects_unavailable_version(everyone, playbook):
+    before = snapshot(everyone)
     run = playbook.run({"redis_version": "7.0.77"}, fails=True)
     assert "7.0.77" in run.output
-    assert {name: (installed(instance), instance.pid()) for name, instance in everyone.items()} == before
-
-
-def test_a_downgrade_is_refused_before_anything_is_touched(everyone, playbook):
-    before = {name: (installed(instance), instance.pid()) for name, instance in everyone.items()}
-    run = playbook.run({"redis_version": "6.2"}, fails=True)
-    assert "6.2 is older than the 7.0.1" in run.output
-    assert {name: (installed(instance), instance.pid()) for name, instance in everyone.items()} == before
+    assert snapshot(everyone) == before

@@ -1,0 +1,18 @@
+"""Every test leaves the deployment serving clients over mTLS, so one run at the end restores the rest."""
+
+import instances
+import pytest
+
+
+@pytest.fixture(scope="session", autouse=True)
+def as_the_inventory_says(playbook, everyone):
+    playbook.settled = True
+    yield
+    if not playbook.settled:
+        playbook.run()
+
+
+@pytest.fixture
+def primary(everyone):
+    [server] = instances.primaries(everyone)
+    return server
