@@ -14,6 +14,7 @@ import re
 import subprocess
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from generate import NASTY, Generator
@@ -25,38 +26,44 @@ SEED = int(os.environ.get("CISTERN_ORACLE_SEED", "1"))
 HOSTS = (os.environ.get("CISTERN_ORACLE_HOSTS") or "cistern-oracle-redis7,cistern-oracle-redis8").split(",")
 
 # What the checker refuses although the server starts: the reason, the share of configurations that may meet it, and
-# what the checker says then. The first two are what the generator makes most of.
+# a pattern for the signature() of its problems. The generator mostly produces the first two.
 STRICTER = {
     "one spelling of a name; no word that the server only reads for old files or its own tests": (
         0.06,
-        "is not a Redis directive|works up to Redis",
+        "REDIS_DIRECTIVE_(UNKNOWN|REMOVED)",
     ),
-    "of two lines the last one would silently win": (0.06, "takes one value, not a list|is the same directive as"),
+    "of two lines the last one would silently win": (0.06, "REDIS_DIRECTIVE_(NOT_REPEATABLE|DUPLICATE)"),
     "the server cuts it, changes it or reads it by where it is started": (
         0.03,
-        "bytes long|must be an absolute path|must be addresses|blank title|must be the name of a locale|"
-        "must be from 1 to|must be at least",
+        "VAR_TOO_LONG (?!addresses)|VAR_INVALID_FORMAT (path|locale)|VAR_INVALID_ADDRESS addresses|VAR_EMPTY template|"
+        r"VAR_OUT_OF_RANGE \w+ min=1$|REDIS_MAXCLIENTS_TOO_LOW",
     ),
     "it fails as soon as it is used": (
         0.03,
-        "must be words of|must be a host and a port|must end in a port|must name an address|must not be empty",
+        "VAR_INVALID_CHOICE words|VAR_(INVALID_FORMAT|OUT_OF_RANGE) endpoint|VAR_EMPTY|CLUSTER_BIND_EMPTY|"
+        "REDIS_NO_LISTENER addresses",
     ),
     "a number or size is written plainly: no sign, no leading zero, no lone unit": (
         0.02,
-        "must be a size|must be a whole number|must be a file mode|must be from|must be numbers|"
-        "must be seconds|must be class",
+        "VAR_INVALID_SIZE|VAR_WRONG_TYPE (?!bool)|VAR_INVALID_FORMAT (octal|output_limits)|VAR_OUT_OF_RANGE",
     ),
-    "YAML reads it as something else than it says": (0.01, "to YAML|nobody can tell whether"),
-    "a line break or NUL in a value would be another line": (0.01, "must be one line"),
+    "YAML reads it as something else than it says": (0.01, "VAR_YAML_"),
+    "a line break or NUL in a value would be another line": (0.01, "VAR_LINE_BREAK"),
     "an ACL rule of no effect": (
         0.01,
-        "must start with the user's name|is not a rule of ACLs|takes a password away|names '",
+        "ACL_(USER_NAME_INVALID|USER_DUPLICATE|RULE_UNKNOWN|PASSWORD_NOT_PRESENT|COMMAND_UNKNOWN|CATEGORY_UNKNOWN)",
     ),
-    "a shape without a meaning": (0.01, "must be a plain value|must be pairs of|must be a command and"),
+    "a shape without a meaning": (0.01, "VAR_NOT_SCALAR|VAR_INVALID_FORMAT save|REDIS_RENAME_MALFORMED"),
 }
 
 # Listed by Redis 6 although they serve its own tests; later versions hide them, and the schema leaves them out.
 FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watchdog-period"}
+
+
+def signature(problem, version):
+    """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
+    spec = redis.entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
+    return f"{code_of(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
 def ask(host: str, question: dict) -> object:
@@ -83,7 +90,7 @@ def server(request):
 def known(version: str) -> dict:
     """The schema's lines of the names that this version has."""
     spec = {name: redis.entry(name, SCHEMA, version) for name in SCHEMA}
-    foreign = re.compile("needs Redis|works up to|is a directive of Valkey")
+    foreign = re.compile(r"\[REDIS_DIRECTIVE_(TOO_NEW|REMOVED|VALKEY_ONLY)\]")
     return {
         name: line
         for name, line in spec.items()
@@ -154,7 +161,7 @@ def test_checker_agrees_with_server(server, tmp_path):
                 (
                     why
                     for why, (_share, pattern) in STRICTER.items()
-                    if any(re.search(pattern, one.message) for one in problems)
+                    if any(re.match(pattern, signature(one, version)) for one in problems)
                 ),
                 None,
             )

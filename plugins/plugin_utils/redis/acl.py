@@ -198,7 +198,7 @@ class _Rules:
             if self.all_keys if keys else self.all_channels:
                 return (
                     f"[ACL_PATTERN_AFTER_WILDCARD] has {rule!r} after all are allowed; "
-                    f"write reset{'keys' if keys else 'channels'} before it"
+                    f"write {'resetkeys' if keys else 'resetchannels'} before it"
                 )
             return (
                 f"[ACL_PATTERN_HAS_SPACE] has {rule!r}, which must not contain spaces"

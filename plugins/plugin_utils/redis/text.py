@@ -46,7 +46,7 @@ def as_text(value: object) -> str:
         if re.search(r"[\n\r\0]", text):
             raise ValueError("[VAR_LINE_BREAK] must be one line, without line breaks and NUL")
         return text
-    raise ValueError(f"[VAR_WRONG_TYPE] must be a plain value, not {kind_of(value)}")
+    raise ValueError(f"[VAR_NOT_SCALAR] must be a plain value, not {kind_of(value)}")
 
 
 def _arguments(item: object) -> list[str]:
@@ -63,7 +63,7 @@ def rows(value: object, spec: dict) -> list[list[str]]:
     items: list = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in SEVERAL:
         if listed and not many:
-            raise ValueError("[VAR_WRONG_TYPE] takes one value, not a list")
+            raise ValueError("[REDIS_DIRECTIVE_NOT_REPEATABLE] takes one value, not a list")
         return [[as_text(item)] for item in items]
     if not many:
         return [_arguments(value)]

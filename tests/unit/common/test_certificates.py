@@ -6,9 +6,9 @@ import time
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from issued_certificates import authority, certificate, openssl
+from messages import Message, codes_in
 
 COMMON = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -days 9 -subj /CN=one"
-DAMAGED = "citus_ca_dir: {} is damaged, or no certificate in PEM; put that file there again"
 
 
 def made(folder, passphrase=""):
@@ -47,54 +47,53 @@ def test_what_is_whole_or_not_there_is_fine(folder, tmp_path):
 )
 def test_a_damaged_one_is_named(folder, name, damage):
     (folder / name).write_text(damage((folder / "ca.crt").read_text()))
-    assert [*certificates.problems(folder, "citus_ca_dir")] == [DAMAGED.format(folder / name)]
+    assert [*certificates.problems(folder, "citus_ca_dir")] == [
+        Message("TLS_CA_UNREADABLE", "citus_ca_dir", folder / name)
+    ]
 
 
 def test_one_in_another_form_than_pem_is_named(folder):
     (folder / "trusted/new.crt").write_bytes(bytes(range(256)))
-    assert [*certificates.problems(folder, "citus_ca_dir")] == [DAMAGED.format(folder / "trusted/new.crt")]
+    assert [*certificates.problems(folder, "citus_ca_dir")] == [
+        Message("TLS_CA_UNREADABLE", "citus_ca_dir", folder / "trusted/new.crt")
+    ]
 
 
 @pytest.mark.parametrize("passphrase", ["", "a word that is long"])
 def test_a_key_that_stayed_when_its_certificate_went_is_named(folder, passphrase):
     certificate, key = made(folder, passphrase)
     (folder / "ca.key").write_text(key)
-    [sentence] = certificates.problems(folder, "citus_ca_dir", passphrase)
-    assert sentence.endswith("ca.key is not the key of ca.crt beside it; put the two there that belong together")
+    [error] = certificates.problems(folder, "citus_ca_dir", passphrase)
+    assert error == Message("TLS_CA_KEY_MISMATCH", folder / "ca.key", "ca.crt")
     (folder / "ca.crt").write_text(certificate)
     assert [*certificates.problems(folder, "citus_ca_dir", passphrase)] == []
     # it is missed when something is to be signed
     assert [*certificates.problems(folder, "citus_ca_dir")] == []
 
 
-@pytest.mark.parametrize(
-    ("text", "wrong"),
-    [
-        ("no key", "is damaged, or no key in PEM"),
-        ("", "is damaged, or no key in PEM"),
-        # who signs does not read it
-        ("$ANSIBLE_VAULT;1.1;AES256\n6161\n", "encrypted by citus_ca_passphrase or not at all"),
-    ],
-)
-def test_a_key_that_is_none_is_named(folder, text, wrong):
+# The signing module cannot read a vault-encrypted key.
+@pytest.mark.parametrize("text", ["no key", "", "$ANSIBLE_VAULT;1.1;AES256\n6161\n"])
+def test_rejects_unreadable_ca_key(folder, text):
     (folder / "ca.key").write_text(text)
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert f"{folder}/ca.key" in sentence and wrong in sentence
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error == Message("TLS_CA_KEY_UNREADABLE", folder / "ca.key", "citus_ca_passphrase")
 
 
 def test_a_wrong_passphrase_is_told_before_it_is_needed(folder):
     for name, text in zip(("ca.crt", "ca.key"), made(folder, "a word that is long"), strict=True):
         (folder / name).write_text(text)
-    [sentence] = certificates.problems(folder, "citus_ca_dir", "another word")
-    assert sentence.endswith("ca.key is not opened by citus_ca_passphrase; write its passphrase there")
+    [error] = certificates.problems(folder, "citus_ca_dir", "another word")
+    assert error == Message("TLS_CA_WRONG_PASSPHRASE", folder / "ca.key", "citus_ca_passphrase")
 
 
-@pytest.mark.parametrize(("days", "wrong"), [(-2, "is not valid before"), (0, None), (8, None), (10, "ended on")])
+@pytest.mark.parametrize(
+    ("days", "wrong"), [(-2, "TLS_CA_NOT_YET_VALID"), (0, None), (8, None), (10, "TLS_CA_EXPIRED")]
+)
 def test_a_ca_whose_time_is_another_is_named(folder, monkeypatch, days, wrong):
     now = time.time() + days * 24 * 3600
     monkeypatch.setattr(time, "time", lambda: now)
     found = [*certificates.problems(folder, "citus_ca_dir")]
-    assert [wrong in text for text in found] == ([True] if wrong else [])
+    assert codes_in(found) == ([wrong] if wrong else [])
     # what has ended is still trusted, while servers move to another
     (folder / "ca.crt").rename(folder / "trusted/old.crt")
     assert [*certificates.problems(folder, "citus_ca_dir")] == []
@@ -104,17 +103,16 @@ def test_a_ca_whose_time_is_another_is_named(folder, monkeypatch, days, wrong):
 def test_that_a_ca_ends_is_told_before(folder, monkeypatch, days, told):
     now = time.time() + days * 24 * 3600
     monkeypatch.setattr(time, "time", lambda: now)
-    found = [text for text in certificates.risks(folder, "citus_ca_dir") if "keyUsage" not in text]
-    assert ["move to another CA before" in text for text in found] == [True] * told
+    assert codes_in([*certificates.risks(folder, "citus_ca_dir")]).count("TLS_CA_EXPIRING") == told
     (folder / "ca.crt").write_text("damaged")
     assert [*certificates.risks(folder, "citus_ca_dir")] == []
 
 
 def test_a_ca_that_new_clients_refuse_is_told(folder):
     [_ends, found] = certificates.risks(folder, "citus_ca_dir")
-    assert "clients on Python 3.13 refuse what it has signed" in found
+    assert found == Message("TLS_CA_NO_KEY_USAGE", folder / "ca.crt", "3.13")
     authority(folder, "ca")
-    assert "Python" not in "".join(certificates.risks(folder, "citus_ca_dir"))
+    assert Message("TLS_CA_NO_KEY_USAGE") not in certificates.risks(folder, "citus_ca_dir")
 
 
 def test_a_certificate_that_may_sign_no_others_is_no_ca(folder):
@@ -122,8 +120,8 @@ def test_a_certificate_that_may_sign_no_others_is_no_ca(folder):
     certificate(folder, "ca")
     for end in ("crt", "key"):
         (folder / f"issued/redis1.{end}").rename(folder / f"ca.{end}")
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert "ca.crt may sign no others" in sentence
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error == Message("TLS_CA_CANNOT_SIGN", folder / "ca.crt")
 
 
 def test_a_ca_below_another_needs_that(folder):
@@ -131,8 +129,8 @@ def test_a_ca_below_another_needs_that(folder):
     authority(folder, "below", by="root")
     (folder / "ca.crt").write_text((folder / "below.crt").read_text())
     (folder / "below.key").rename(folder / "ca.key")
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert "is of a CA above it, root, whose certificate is needed as well" in sentence
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error.replace(str(folder), "") == Message("TLS_CA_CHAIN_INCOMPLETE", "ca.crt", "root")
     # as servers have it, too
     (folder / "issued").mkdir()
     certificate(folder, "ca")
@@ -147,22 +145,22 @@ def test_a_ca_below_another_needs_that(folder):
 @pytest.mark.parametrize("name", ["ca.crt", "trusted/new.crt"])
 def test_no_key_goes_to_the_hosts_with_a_certificate(folder, name):
     (folder / name).write_text((folder / "ca.crt").read_text() + (folder / "ca.key").read_text())
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert f"{folder / name} has a private key, which every host would get to read" in sentence
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error == Message("TLS_CERT_CONTAINS_KEY", folder / name)
 
 
 def test_a_file_is_no_folder(folder):
-    [sentence] = certificates.problems(folder / "ca.crt", "citus_ca_dir")
-    assert sentence.endswith("ca.crt is a file; write the folder that it is in")
+    [error] = certificates.problems(folder / "ca.crt", "citus_ca_dir")
+    assert error == Message("TLS_CA_DIR_IS_FILE", folder / "ca.crt")
 
 
 def test_a_certificate_that_nobody_reads_is_named(folder):
     whole = (folder / "ca.crt").read_text()
     for name in ("trusted/new.pem", "trusted/.hidden", "trusted/README.md", "trusted/both.crt", "trusted/both.pem"):
         (folder / name).write_text(whole)
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert sentence.endswith("trusted/new.pem is not read by this name; call it new.crt")
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error == Message("TLS_FILE_MISNAMED", "trusted/new.pem", "new.crt")
     (folder / "trusted/new.pem").unlink()
     (folder / "ca.crt").rename(folder / "ca.pem")
-    [sentence] = certificates.problems(folder, "citus_ca_dir")
-    assert sentence.endswith("ca.pem is not read by this name; call it ca.crt")
+    [error] = certificates.problems(folder, "citus_ca_dir")
+    assert error == Message("TLS_FILE_MISNAMED", "ca.pem", "ca.crt")

@@ -6,6 +6,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from messages import Message
 
 
 class Vars(dict):
@@ -16,10 +17,10 @@ class Vars(dict):
     ("text", "wrong"),
     [
         # a password that somebody has made up
-        ("a{{b-long-enough", "write !unsafe before a text that is no template"),
-        ("long-enough{%-for-all", "write !unsafe before a text that is no template"),
+        ("a{{b-long-enough", "!unsafe"),
+        ("long-enough{%-for-all", "!unsafe"),
         ("{{ [] | nofilter }}", "nofilter"),
-        ("{{ nowhere }}", "'nowhere' is undefined"),
+        ("{{ nowhere }}", "nowhere"),
     ],
 )
 def test_a_text_that_is_taken_for_a_template_says_what_to_write(text, wrong):
@@ -28,4 +29,4 @@ def test_a_text_that_is_taken_for_a_template_says_what_to_write(text, wrong):
     task_vars = {"hostvars": Vars(redis1={"redis_password": trust_as_template(text)})}
     found = hostvars.read(action, task_vars, "redis1", "redis", ("redis_",), ())
     why = found["broken"]["redis_password"]
-    assert why.startswith("cannot be evaluated: ") and why.endswith(wrong) or f"{wrong}'" in why
+    assert why == Message("VAR_TEMPLATE_ERROR", wrong) and ("!unsafe" in why) == (wrong == "!unsafe")

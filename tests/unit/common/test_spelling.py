@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import validat
 from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling import misread
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from messages import Message
 
 
 def read(tmp_path, text):
@@ -19,14 +20,14 @@ def read(tmp_path, text):
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("a: 0770", "a: YAML makes 504 of 0770; write '0770', in quotes, or 504"),
-        ("b: 1\nc: 2\na: 0770", "a: YAML makes 504 of 0770; write '0770', in quotes, or 504"),
-        ("{a: 0660}", "a: YAML makes 432 of 0660; write '0660', in quotes, or 432"),
-        ("a: 22:30  # a time", "a: YAML makes 1350 of 22:30; write '22:30', in quotes, or 1350"),
-        ("a: {b: [x, 1_000]}", "a: b: YAML makes 1000 of 1_000; write '1_000', in quotes, or 1000"),
-        ("a: 0x10", "a: YAML makes 16 of 0x10; write '0x10', in quotes, or 16"),
-        ("a: 2026-01-02", "a: YAML makes a date of 2026-01-02; write it in quotes"),
-        ("a: 190:20:30.15", "a: YAML makes 685230.15 of 190:20:30.15; write '190:20:30.15', in quotes, or 685230.15"),
+        ("a: 0770", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 504, "'0770'")),
+        ("b: 1\nc: 2\na: 0770", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 504, "'0770'")),
+        ("{a: 0660}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 432, "'0660'")),
+        ("a: 22:30  # a time", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 1350, "'22:30'")),
+        ("a: {b: [x, 1_000]}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a: b", 1000, "'1_000'")),
+        ("a: 0x10", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 16, "'0x10'")),
+        ("a: 2026-01-02", Message("VAR_YAML_UNQUOTED_DATE", "a:", "2026-01-02")),
+        ("a: 190:20:30.15", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 685230.15, "'190:20:30.15'")),
     ],
 )
 def test_what_is_not_what_is_written(tmp_path, text, message):
@@ -52,7 +53,7 @@ def test_what_can_no_longer_be_read_is_not_told(tmp_path):
 
 
 def test_a_date_from_nowhere_is_told_as_it_is():
-    message = "YAML makes a date of 2026-01-02; write it in quotes"
+    message = Message("VAR_YAML_UNQUOTED_DATE", "2026-01-02")
     assert list(misread([datetime.date(2026, 1, 2), 7, True])) == [message]
 
 
@@ -61,17 +62,17 @@ def test_a_mode_that_comes_from_nowhere_has_to_be_a_text(tmp_path):
         found = redis_directives.problems({"unixsocketperm": value}, redis_schema.load(), "7.0.15")
         return [problem.message for problem in found]
 
-    assert "nobody can tell" in message(504)[0]
+    assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]
     assert message("0770") == message("770") == message(read(tmp_path, "a: 770")["a"]) == []
 
 
 def test_names_that_are_no_text(tmp_path):
     told = list(misread(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
-    assert [text.split(" is no text")[0] for text in told] == ["the name True", "the name 12"]
+    assert told == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
 
 
 def test_a_kind_has_a_plain_name():
     class Tagged(datetime.date):
         """As Ansible's own, which knows where it was written."""
 
-    assert variables.kind_of(Tagged(2026, 1, 2)) == "a date" and variables.kind_of({}) == "a mapping"
+    assert variables.kind_of(Tagged(2026, 1, 2)) == variables.kind_of(datetime.date(2026, 1, 2)) != "date"

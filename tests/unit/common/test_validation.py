@@ -4,6 +4,7 @@ import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
+from messages import Message
 
 ENTRIES = {"type": "list", "options": {"name": {"type": "str", "required": True}, "port": {"type": "int"}}}
 MAPPING = {
@@ -46,27 +47,31 @@ def test_what_fits_is_not_told(value, option):
 @pytest.mark.parametrize(
     ("value", "option", "problem"),
     [
-        (1, {"type": "str"}, "must be text (in quotes), not 1"),
-        (None, {"type": "path"}, "must be a path, not None"),
-        ("07", {"type": "int"}, "must be a whole number, not '07'"),
-        (True, {"type": "int"}, "must be a whole number, not True"),
-        (1.5, {"type": "int"}, "must be a whole number, not 1.5"),
-        (True, {"type": "float"}, "must be a number, not True"),
-        ("1", {"type": "float"}, "must be a number, not '1'"),
-        ("on", {"type": "bool"}, "must be true or false, not 'on'"),
-        (1, {"type": "bool"}, "must be true or false, not 1"),
-        ({}, {"type": "list"}, "must be a list, not {}"),
-        ([], {"type": "dict"}, "must be a mapping, not []"),
-        ("a", {"type": "dict"}, "must be a mapping, not 'a'"),
-        ("[a]", {"type": "str", "choices": ["a"]}, "must be a, not '[a]'"),
-        ("drop", {"type": "str", "choices": ["keep", "replace"]}, "must be keep or replace, not 'drop'"),
+        (1, {"type": "str"}, Message("VAR_WRONG_TYPE", "1")),
+        (None, {"type": "path"}, Message("VAR_WRONG_TYPE", "None")),
+        ("07", {"type": "int"}, Message("VAR_WRONG_TYPE", "'07'")),
+        (True, {"type": "int"}, Message("VAR_WRONG_TYPE", "True")),
+        (1.5, {"type": "int"}, Message("VAR_WRONG_TYPE", "1.5")),
+        (True, {"type": "float"}, Message("VAR_WRONG_TYPE", "True")),
+        ("1", {"type": "float"}, Message("VAR_WRONG_TYPE", "'1'")),
+        ("on", {"type": "bool"}, Message("VAR_WRONG_TYPE", "'on'")),
+        (1, {"type": "bool"}, Message("VAR_WRONG_TYPE", "1")),
+        ({}, {"type": "list"}, Message("VAR_WRONG_TYPE", "{}")),
+        ([], {"type": "dict"}, Message("VAR_WRONG_TYPE", "[]")),
+        ("a", {"type": "dict"}, Message("VAR_WRONG_TYPE", "'a'")),
+        ("[a]", {"type": "str", "choices": ["a"]}, Message("VAR_INVALID_CHOICE", "a", "'[a]'")),
+        (
+            "drop",
+            {"type": "str", "choices": ["keep", "replace"]},
+            Message("VAR_INVALID_CHOICE", "keep", "replace", "'drop'"),
+        ),
         # a bare `yes` is this to YAML
-        (True, {"type": "str", "choices": ["off", "both"]}, "must be off or both, not True"),
-        (["a"], ENTRIES, "must be a list of mappings, not of 'a'"),
-        ([{"name": "a"}, {"port": 1}], ENTRIES, "has an entry without name"),
-        ([{"name": "a"}, {"name": "b", "port": "x"}], ENTRIES, "port: must be a whole number, not 'x'"),
-        ({"mdoe": "keep"}, MAPPING, "has no key 'mdoe'; did you mean mode?"),
-        ({"port": 1, "mode": "drop"}, MAPPING, "mode: must be keep or replace, not 'drop'"),
+        (True, {"type": "str", "choices": ["off", "both"]}, Message("VAR_WRONG_TYPE", "off", "both", True)),
+        (["a"], ENTRIES, Message("VAR_WRONG_TYPE", "'a'")),
+        ([{"name": "a"}, {"port": 1}], ENTRIES, Message("VAR_MISSING_KEY", "name")),
+        ([{"name": "a"}, {"name": "b", "port": "x"}], ENTRIES, Message("VAR_WRONG_TYPE", "port", "'x'")),
+        ({"mdoe": "keep"}, MAPPING, Message("VAR_UNKNOWN_KEY", "mdoe", "mode")),
+        ({"port": 1, "mode": "drop"}, MAPPING, Message("VAR_INVALID_CHOICE", "mode", "keep", "replace", "'drop'")),
     ],
 )
 def test_what_does_not_fit_is_told(value, option, problem):
@@ -78,12 +83,15 @@ def test_what_does_not_fit_is_told(value, option, problem):
     [("list", " [a]", True), ("dict", "{a: 1}", True), ("list", "a", False), ("int", "{", False)],
 )
 def test_a_list_that_came_as_a_text_says_how_to_write_it(kind, value, told):
-    assert ("write it in YAML, or with -e as JSON" in variables.wrong(value, {"type": kind})) is told
+    assert (variables.wrong(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is told
 
 
 def test_a_word_that_yaml_takes_for_a_boolean_says_which_there_are():
     options = {"redis_tls": {"type": "str", "choices": ["off", "both"]}}
-    assert variables.usable({"redis_tls": True}, options) == ({}, {"redis_tls": "must be off or both, not True"})
+    assert variables.usable({"redis_tls": True}, options) == (
+        {},
+        {"redis_tls": Message("VAR_WRONG_TYPE", "off", "both", True)},
+    )
     assert variables.usable({"redis_tls": False}, options) == ({"redis_tls": False}, {})
 
 
@@ -95,23 +103,32 @@ def test_each_variable_is_told_with_its_place():
         "redis_password": {"type": "str"},
         "left": {"type": "int"},
     }
-    said = host({"mode": "cannot be evaluated"}, {"port": "hosts.yml:3"}, port="x", prot=1, redis_password=1234, mode=7)
-    assert list(variables.problems(said, options, home="group_vars/all")) == [
-        "mode: cannot be evaluated",
-        "prot: there is no such variable; did you mean port?",
-        "port (hosts.yml:3): must be a whole number, not 'x'",
-        "name: is missing; write it into group_vars/all",
-        "redis_password: must be text (in quotes)",
+    said = host(
+        {"mode": "[VAR_TEMPLATE_ERROR] undefined"},
+        {"port": "hosts.yml:3"},
+        port="x",
+        prot=1,
+        redis_password=1234,
+        mode=7,
+    )
+    errors = list(variables.problems(said, options, home="group_vars/all"))
+    assert errors == [
+        Message("VAR_TEMPLATE_ERROR", "mode"),
+        Message("VAR_UNKNOWN", ["prot", "port"]),
+        Message("VAR_WRONG_TYPE", "port", "hosts.yml:3", "'x'"),
+        Message("VAR_MISSING", "name", "group_vars/all"),
+        Message("VAR_WRONG_TYPE", "redis_password"),
     ]
+    assert "1234" not in errors[-1]
 
 
 @pytest.mark.parametrize(
     ("value", "problems"),
     [
         ("sixteen letters!", []),
-        ("fifteen letters", ["secret: has 15 characters; write at least 16"]),
-        ("sixteen letters!\n", ["secret: has a line break; write it on one line"]),
-        ("a\0", ["secret: has 2 characters; write at least 16", "secret: has a line break; write it on one line"]),
+        ("fifteen letters", [Message("VAR_PASSWORD_TOO_SHORT", "secret", 15, 16)]),
+        ("sixteen letters!\n", [Message("VAR_LINE_BREAK", "secret")]),
+        ("a\0", [Message("VAR_PASSWORD_TOO_SHORT", "secret", 2, 16), Message("VAR_LINE_BREAK", "secret")]),
         (1234, []),
     ],
 )
@@ -124,21 +141,22 @@ def test_a_password_is_long_and_on_one_line(value, problems):
     [
         ("memory_share", 0.001, None),
         ("memory_share", 0.999, None),
-        ("memory_share", 0, "must be a share between 0 and 1, such as 0.9, not 0"),
-        ("memory_share", 1, "must be a share between 0 and 1, such as 0.9, not 1"),
-        ("hit_rate", 1, "must be a share between 0 and 1, such as 0.9, not 1"),
+        ("memory_share", 0, Message("VAR_OUT_OF_RANGE", [0, 1, 0])),
+        ("memory_share", 1, Message("VAR_OUT_OF_RANGE", [0, 1, 1])),
+        ("hit_rate", 1, Message("VAR_OUT_OF_RANGE", [0, 1, 1])),
         ("hit_rate_lookups", 10, None),
         ("evictions", 0, None),
-        ("evictions", -1, "must not be negative, and is -1"),
-        ("evictions", True, "must be a number, not True"),
-        ("evictions", "1", "must be a number, not '1'"),
-        ("eviction", 1, "there is no such threshold; did you mean evictions?"),
+        ("evictions", -1, Message("VAR_OUT_OF_RANGE", -1)),
+        ("evictions", True, Message("VAR_WRONG_TYPE", "True")),
+        ("evictions", "1", Message("VAR_WRONG_TYPE", "'1'")),
+        ("eviction", 1, Message("VAR_UNKNOWN_KEY", "evictions")),
     ],
 )
 def test_a_threshold(name, value, problem):
     known = {"memory_share", "hit_rate", "hit_rate_lookups", "evictions"}
     found = list(variables.thresholds(host(limits={name: value}), "limits", known))
-    assert found == ([f"{name} in limits: {problem}"] if problem else [])
+    assert found == ([problem] if problem else [])
+    assert all(name in error and "limits" in error for error in found)
     assert list(variables.thresholds(host(limits=[name]), "limits", known)) == []
 
 
@@ -147,8 +165,23 @@ def test_what_is_no_number_is_the_default(value, number):
     assert variables.integer(value, 5) == number
 
 
+def test_types_use_yaml_names():
+    names = [variables.kind_of(value) for value in ({}, [], None, "x", 1.5)]
+    assert names[2:] == ["null", "str", "float"] and not {"dict", "list"} & {*names}
+
+
 @pytest.mark.parametrize(
-    ("value", "kind"), [({}, "a mapping"), ([], "a list"), (None, "null"), ("x", "str"), (1.5, "float")]
+    ("value", "option"),
+    [
+        (["hunter2"], {"type": "str"}),
+        ("[hunter2]", ENTRIES),
+        (["hunter2"], ENTRIES),
+        ([{"name": "a", "port": "hunter2"}], ENTRIES),
+        ({"mode": "hunter2"}, MAPPING),
+    ],
 )
-def test_a_kind_has_a_name(value, kind):
-    assert variables.kind_of(value) == kind
+def test_errors_omit_the_values_of_secret_variables(value, option):
+    options = {"redis_password": option}
+    [error] = variables.problems(host(redis_password=value), options, home="group_vars/all")
+    _values, broken = variables.usable({"redis_password": value}, options)
+    assert "hunter2" not in f"{error} {broken}"

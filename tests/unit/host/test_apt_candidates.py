@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.modules import apt_candidates
+from messages import Message, raises
 
 TOOLS = ("apt-get", "apt-ftparchive", "dpkg", "gpg")
 with_apt = pytest.mark.skipif(
@@ -29,22 +30,24 @@ PACKAGES = {
         (
             "W: GPG error: http://x/archive noble InRelease: The following signatures couldn't be verified because the "
             "public key is not available: NO_PUBKEY 12AB\nE: The repository 'http://x/archive noble' is not signed.",
-            "the repository http://x/archive/ is not signed by /keys/citus.asc: write the key that signs it (GPG error",
+            Message("APT_SIGNATURE_INVALID", "http://x/archive/", "/keys/citus.asc", "GPG error"),
         ),
         (
             "E: The repository 'http://y noble-pgdg Release' is not signed.",
-            "the repository http://y is not signed by https://y/key: write the key that signs it (",
+            Message("APT_SIGNATURE_INVALID", "http://y", "https://y/key"),
         ),
         (
             "Ign:1 something\nE: Failed to fetch http://x/archive/dists/noble/InRelease  404  Not Found",
-            "the repository http://x/archive/, suite noble, cannot be read: Failed to fetch http://x/archive/dists/",
+            Message(
+                "APT_REPOSITORY_UNREADABLE", ["http://x/archive/", "noble", "Failed to fetch http://x/archive/dists/"]
+            ),
         ),
         ("E: Problem one\nE: Problem two", "Problem one; Problem two"),
         ("killed\n", "killed"),
     ],
 )
 def test_what_apt_says_names_the_repository(says, told):
-    assert apt_candidates.complaint(says, [SOURCE, OTHER]).startswith(told)
+    assert apt_candidates.complaint(says, [SOURCE, OTHER]) == told
 
 
 class Archive:
@@ -131,11 +134,12 @@ def test_what_a_repository_lacks_is_told_with_what_it_has(archive, lists):
         apt_candidates.chosen(options, package(version="13.2.3"), sources)
     versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
     where = f"file:{archive.folder} (noble)"
-    assert str(told.value) == f"{where} has no cistern-test-15-citus-13.2 of version 13.2.3; it has {versions}"
+    assert told.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
     with pytest.raises(apt_candidates.Missing) as told:
         apt_candidates.chosen(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
-    assert str(told.value) == f"{where} has no cistern-test-15-citus-14.0; it has {names}"
+    assert told.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
+    assert str(told.value).count("cistern-test") == 4
 
 
 @with_apt
@@ -152,17 +156,17 @@ def test_a_wrong_key_is_told(archive, lists):
     archive.run(*gpg, "--quick-generate-key", "other@example.org", "ed25519", "sign", "never")
     key = archive.run(*gpg, "--armor", "--export", "other@example.org")
     archive.run("gpgconf", "--homedir", str(home), "--kill", "all")
-    with pytest.raises(apt_candidates.Missing, match="is not signed by /keys/citus.asc: write the key that signs it"):
+    with raises(apt_candidates.Missing, "APT_SIGNATURE_INVALID", "/keys/citus.asc"):
         lists(archive.source(key_content=key))
 
 
 @with_apt
 def test_a_suite_that_is_not_there_is_told(archive, lists):
-    with pytest.raises(apt_candidates.Missing, match="suite jammy, cannot be read"):
+    with raises(apt_candidates.Missing, "APT_REPOSITORY_UNREADABLE", "jammy"):
         lists(archive.source(suite="jammy"))
 
 
 def test_a_key_that_cannot_be_fetched_is_told(tmp_path):
     source = {**SOURCE, "key_url": f"file://{tmp_path}/none"}
-    with pytest.raises(apt_candidates.Missing, match="cannot be fetched"):
+    with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
         apt_candidates.key_of(source)

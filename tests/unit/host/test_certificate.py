@@ -9,6 +9,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
+from messages import Message
 
 NOW = datetime.datetime.now(datetime.timezone.utc)
 NAMES = ["10.0.0.1", "2001:db8::1", "db.example.org"]
@@ -91,11 +92,11 @@ def test_a_certificate_that_is_well_is_not_due(node):
 def test_one_that_is_missing_is_due(node, tmp_path, missing):
     tls = node()
     tls[missing] = str(tmp_path / "none")
-    assert why(tls) == "it has none"
+    assert why(tls) == Message("TLS_CERT_MISSING")
 
 
 @pytest.mark.parametrize(
-    ("days", "says"), [(31, ""), (29, "its certificate ends within 30 days"), (-1, "its certificate has ended")]
+    ("days", "says"), [(31, ""), (29, Message("TLS_CERT_EXPIRING", 30)), (-1, Message("TLS_CERT_EXPIRED"))]
 )
 def test_one_that_ends_is_due(node, days, says):
     assert why(node(days=days)) == says
@@ -108,7 +109,7 @@ def test_one_of_an_authority_that_is_trusted_no_more_is_told_apart(node):
     issued = {**node(issuer=OTHER_CA), "issued": True, "certificate_content": "another"}
     assert why(issued) == host_certificate.LEFT
     assert why({**issued, "ca_content": CA[1] + OTHER_CA[1]}) == host_certificate.OTHER_CA
-    assert why({**node(), "issued": True, "certificate_content": "another"}) == "another one lies on the controller"
+    assert why({**node(), "issued": True, "certificate_content": "another"}) == Message("TLS_CERT_REISSUED")
 
 
 def test_one_of_an_authority_that_is_on_its_way_out_is_due(node, tmp_path):
@@ -116,7 +117,7 @@ def test_one_of_an_authority_that_is_on_its_way_out_is_due(node, tmp_path):
     tls = node(issuer=OTHER_CA)
     tls["ca_content"] = CA[1] + OTHER_CA[1]
     (tmp_path / "ca.crt").write_text(tls["ca_content"], encoding="utf-8")
-    assert host_certificate.observe(tls) == {"trusts": True, "why": "its certificate is of another CA"}
+    assert host_certificate.observe(tls) == {"trusts": True, "why": Message("TLS_CERT_OTHER_CA")}
 
 
 def test_one_of_an_authority_with_the_same_name_is_due(node):
@@ -138,12 +139,12 @@ def test_one_of_an_intermediate_authority_is_well(node):
 @pytest.mark.parametrize("name", NAMES)
 def test_one_that_lacks_a_name_is_due(node, name):
     tls = node(names=[each for each in NAMES if each != name])
-    assert why(tls) == f"its certificate does not name {name}"
+    assert why(tls) == Message("TLS_CERT_NAME_MISMATCH", name)
 
 
 @pytest.mark.parametrize("name", ["10.0.0.11", "2001:db8::11", "b.example.org", "citus-node"])
 def test_a_name_is_not_a_part_of_another(node, name):
-    assert why({**node(), "names": [name]}) == f"its certificate does not name {name}"
+    assert why({**node(), "names": [name]}) == Message("TLS_CERT_NAME_MISMATCH", name)
 
 
 @pytest.mark.parametrize("name", ["DB.example.org", "2001:db8:0::1"])

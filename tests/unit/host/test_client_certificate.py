@@ -7,6 +7,7 @@ from pathlib import Path
 import certificates
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from messages import Message
 
 DAY = 24 * certificates.HOUR
 
@@ -25,11 +26,11 @@ def test_why_another_one_is_due(authority, tmp_path):
     shown = authority.certificate_for(tmp_path / "good", "chat", until=90 * DAY)
     assert due(shown, authority) == ""
     assert due(shown, authority, rotate=True) == certificate.ROTATED
-    assert due(shown, authority, name="cart") == "its certificate is not that of cart"
-    assert due(shown, certificates.Authority.unknown()) == "its certificate is of another CA"
+    assert due(shown, authority, name="cart") == Message("TLS_CERT_WRONG_COMMON_NAME", "cart")
+    assert due(shown, certificates.Authority.unknown()) == Message("TLS_CERT_OTHER_CA")
     assert due({**shown, "sslcert": str(tmp_path / "none")}, authority) == certificate.NONE
     soon = authority.certificate_for(tmp_path / "soon", "chat", until=29 * DAY)
-    assert due(soon, authority) == "its certificate ends within 30 days"
+    assert due(soon, authority) == Message("TLS_CERT_EXPIRING", 30)
 
 
 def test_a_certificate_and_its_key_are_replaced_together(authority, tmp_path):
@@ -38,7 +39,7 @@ def test_a_certificate_and_its_key_are_replaced_together(authority, tmp_path):
     text = Path(gets["sslcert"]).read_text()
     Path(f"{pair['key']}.new").write_text(Path(gets["sslkey"]).read_text())
     certificate.install({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
-    assert due(has, authority, name="") == "its certificate ends within 30 days"
+    assert due(has, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
 
 

@@ -105,7 +105,7 @@ def test_a_folder_that_somebody_cannot_pass_is_named(tmp_path):
     assert folders.closed_to(str(closed / "x" / "y"), account) == ""
     told = folders.closed_to(str(closed / "x" / "y"), "nobody")
     # the folders of tests may lie below one that is closed too
-    assert told.endswith(f"of {account}, and nobody cannot pass it") and " is 0700 of " in told
+    assert {"0700", account, "nobody"} <= {word.strip(",.()") for word in told.split()}
     assert folders.closed_to("/etc/nothing/there", "nobody-of-this-name") == ""
 
 

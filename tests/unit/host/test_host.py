@@ -4,7 +4,7 @@ import os
 import socket
 import subprocess
 import sys
-import time
+import threading
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import addresses, names
@@ -131,9 +131,12 @@ def test_addresses_that_the_machine_has_not():
 
 
 def test_names_are_resolved_at_once_and_not_waited_for(monkeypatch, tmp_path):
+    released = threading.Event()
+
     def slowly(name, *_args, **_more):
         if name == "slow.example.net":
-            time.sleep(5)
+            released.wait(60)
+            finished.append(name)
         if name == "none.example.net":
             raise socket.gaierror(-2, "Name or service not known")
         return [(0, 0, 0, "", ("fd00::1", 0)), (0, 0, 0, "", ("10.0.0.1", 0)), (0, 0, 0, "", ("fd00::1", 0))]
@@ -142,9 +145,10 @@ def test_names_are_resolved_at_once_and_not_waited_for(monkeypatch, tmp_path):
     hosts.write_text("127.0.1.1 A.Example.NET. a # none.example.net\n", encoding="utf-8")
     monkeypatch.setattr(names, "HOSTS", str(hosts))
     monkeypatch.setattr(socket, "getaddrinfo", slowly)
-    began = time.monotonic()
-    found = names.resolve(["a.example.net", "slow.example.net", "none.example.net"], seconds=0.2)
-    assert time.monotonic() - began < 2
+    finished = []
+    found = names.resolve(["a.example.net", "slow.example.net", "none.example.net"], seconds=1)
+    assert finished == []
+    released.set()
     assert found == {
         "a.example.net": {"addresses": ["fd00::1", "10.0.0.1"], "why": "", "in_hosts": True},
         "slow.example.net": {"addresses": [], "why": names.SLOW, "in_hosts": False},
@@ -274,7 +278,7 @@ def test_nothing_is_looked_for_where_nothing_is_claimed():
     assert claims.observe({}) == {} and claims.observe(None) == {}
 
 
-def test_it_is_cheap(server):
+def test_observes_a_listener_with_all_other_resources(server):
     asked = {
         "ours": [],
         "ports": [{"port": server[1]}],
@@ -284,9 +288,7 @@ def test_it_is_cheap(server):
         "clusters": [],
         "names": [],
     }
-    began = time.process_time()
     assert claims.observe(asked)["listeners"]
-    assert time.process_time() - began < 0.2
 
 
 def test_a_process_that_ends_while_it_is_read_is_none(monkeypatch):

@@ -2,10 +2,11 @@
 
 `redis`, `sentinels`, `citus` and `watched` are inventory hosts with what the inventory `says` of each, its `machine`,
 and what was `found` there, laid over a machine that has nothing; one without was not asked. `errors` and `warnings` are
-the sentences, in order. `origins` are variables that were written in hosts.yml:1.
+[CODE, value, ...], in order. `origins` are variables that were written in hosts.yml:1.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
+from ansible_collections.cistern.core.plugins.module_utils.host.names import SLOW
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -16,6 +17,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
+from messages import expected
 
 CASES = Cases("host/checks", "redis", "citus", "watched", "sentinels", "errors", "warnings")
 NOTHING = {
@@ -45,6 +47,8 @@ def found(reported):
         each["process"] = each["process"] and {**FOUND["servers"], **each["process"]}
     usual = {"addresses": [], "why": "", "in_hosts": False}
     reported["names"] = {name: {**usual, **answer} for name, answer in reported["names"].items()}
+    for answer in reported["names"].values():
+        answer["why"] = SLOW if answer["why"] == "TIMEOUT" else answer["why"]
     return reported
 
 
@@ -115,7 +119,7 @@ def test_case(path):
     judged = next(each for group, each in groups.items() if group in case)
     hosts = {name: host for group in (*groups, "sentinels") for name, host in (case.get(group) or {}).items()}
     reported = {name: found(host["found"]) for name, host in hosts.items() if "found" in host}
-    assert judged(case, reported) == (case.get("errors", []), case.get("warnings", []))
+    assert judged(case, reported) == (expected(case.get("errors")), expected(case.get("warnings")))
 
 
 class HostVars(dict):
@@ -156,7 +160,7 @@ def brief(claims):
         "ports": {each["variable"]: (each["port"], each["addresses"]) for each in claims["ports"]},
         "folders": [each["path"] for each in claims["folders"]],
         "units": {each["unit"]: each.get("conf") for each in claims["units"]},
-        "binds": {each["label"]: (each["addresses"], each["is_list"]) for each in claims["binds"]},
+        "binds": {each["variable"]: (each["addresses"], each["is_list"]) for each in claims["binds"]},
         "names": claims["names"],
     }
 
@@ -202,7 +206,7 @@ def test_what_an_instance_and_a_sentinel_claim():
             "redis-server@x.service": "/etc/redis/redis-x.conf", "redis-sentinel.service": "/etc/redis/sentinel.conf",
         },
         "binds": {
-            "bind-source-addr in redis_config": (["10.0.0.1"], False),
+            "bind-source-addr": (["10.0.0.1"], False),
             # what is marked with - may be missing, and everywhere is no address
             "redis_bind": (["127.0.0.1", "b.net", "localhost"], True),
             "redis_sentinel_bind": (["127.0.0.1", "a.net"], True),

@@ -4,6 +4,7 @@ import sys
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import libraries
+from messages import Message
 
 
 @pytest.fixture
@@ -14,8 +15,14 @@ def of_its_own(monkeypatch):
 
 def test_a_python_of_its_own_lacks_what_apt_installs(of_its_own):
     [text] = libraries.lacking(["json", "nobody_has_this"], ["python3-nobody"])
-    assert "/opt/py/bin/python cannot import nobody_has_this, and what apt installs (python3-nobody)" in text
-    assert text.startswith("ansible_python_interpreter: ") and "write /usr/bin/python3" in text
+    assert text == Message(
+        "HOST_PYTHON_LIBRARY_MISSING",
+        "ansible_python_interpreter",
+        "nobody_has_this",
+        "python3-nobody",
+        ["/opt/py/bin/python", "/usr/bin/python3"],
+    )
+    assert "json" not in text
 
 
 def test_one_that_has_the_library_is_fine(of_its_own):

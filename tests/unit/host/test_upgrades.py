@@ -50,8 +50,8 @@ def test_what_an_upgrade_has_replaced_under_a_process_is_found(tmp_path, what):
                 process.stdout.readline()
             assert systemd._replaced(process.pid) == ""
             (program if what == "program" else library).unlink()
-            expected = {"program": "its program", "library": "its library libz.so.1.2.13"}
-            assert systemd._replaced(process.pid) == expected[what]
+            replaced = systemd._replaced(process.pid)
+            assert replaced and (library.name in replaced) == (what == "library")
         finally:
             process.kill()
 

@@ -3,12 +3,12 @@
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from messages import Message
 
 SCHEMA = redis_schema.load()
 HASH = "ab" * 32
-NOT_THERE = "takes a password away that is not there"
-NO_HASH = "has a hash that is not 64 lower-case hexadecimal digits, or takes one away that is not there"
-BEFORE_7 = "before Redis 7.0 a subcommand is only added, to no rights"
+NOT_THERE = Message("ACL_PASSWORD_NOT_PRESENT")
+NO_HASH = Message("ACL_PASSWORD_HASH_INVALID")
 
 
 def messages(name, value, version, **more):
@@ -52,9 +52,9 @@ def test_rules_that_a_server_takes(version, rules):
 @pytest.mark.parametrize(
     ("version", "rules", "message"),
     [
-        ("6.0", "sanitize-payload", "has 'sanitize-payload', which is not a rule of ACLs in Redis 6.0"),
-        ("7.0", "+", "has '+', which is not a rule of ACLs in Redis 7.0"),
-        ("7.0", "=x", "has '=x', which is not a rule of ACLs in Redis 7.0"),
+        ("6.0", "sanitize-payload", Message("ACL_RULE_UNKNOWN", "'sanitize-payload'", "6.0")),
+        ("7.0", "+", Message("ACL_RULE_UNKNOWN", "'+'", "7.0")),
+        ("7.0", "=x", Message("ACL_RULE_UNKNOWN", "'=x'", "7.0")),
         # a password is there from the rule that adds it to the one that takes it away
         ("7.0", ">a <b", NOT_THERE),
         ("7.0", ">a <a <a", NOT_THERE),
@@ -66,47 +66,45 @@ def test_rules_that_a_server_takes(version, rules):
         ("7.0", f"!{HASH}", NO_HASH),
         ("7.0", f"#{HASH} !{HASH} !{HASH}", NO_HASH),
         # one of all is none more
-        ("6.0", "~* ~x", "has '~x' after all are allowed; write resetkeys before it"),
-        ("7.0", "allkeys %R~x", "has '%R~x' after all are allowed; write resetkeys before it"),
-        ("6.2", "%R~x", "has '%R~x', which is not a rule of ACLs in Redis 6.2"),
-        ("7.0", "&* &x", "has '&x' after all are allowed; write resetchannels before it"),
-        ("7.0", "allchannels &x", "has '&x' after all are allowed; write resetchannels before it"),
-        ("6.0", "&x", "has '&x', which is not a rule of ACLs in Redis 6.0"),
-        ("6.0", "allchannels", "has 'allchannels', which is not a rule of ACLs in Redis 6.0"),
-        ("6.2", "reset &x", "has '&x' after all are allowed; write resetchannels before it"),
-        ("7.0", ["~a b"], "has '~a b', which must not contain spaces"),
-        ("6.2", "clearselectors", "has 'clearselectors', which is not a rule of ACLs in Redis 6.2"),
-        ("6.2", "(+get)", "has '(+get)', which is not a rule of ACLs in Redis 6.2"),
-        ("7.0", "(+get ~x", "has a selector that is not closed"),
-        ("7.0", ['(~"a)'], "has a quote in a selector that is not closed"),
-        ("7.0", "(+get +nosuch)", "names 'nosuch', which is not a command of Redis 7.0"),
-        ("7.0", "(+get) +nosuch", "names 'nosuch', which is not a command of Redis 7.0"),
-        ("7.0", "(on)", "has 'on', which is not a rule of ACLs in Redis 7.0"),
-        ("7.0", "+@nosuch", "names '@nosuch', which is not a category"),
-        ("6.0", "allcommands +config|get", f"has '+config|get': {BEFORE_7}"),
-        ("6.0", "+get -get +config|get", f"has '+config|get': {BEFORE_7}"),
-        ("6.2", "-config|get", f"has '-config|get': {BEFORE_7}"),
-        ("6.2", "+config|", f"has '+config|': {BEFORE_7}"),
-        ("7.0", "+config|nosuch", "names 'config|nosuch', which is not a command of Redis 7.0"),
-        ("7.0", "+client|no-touch", "names 'client|no-touch', which is not a command of Redis 7.0"),
-        ("7.0", "-get|x", "names 'get|x', which is not a command of Redis 7.0"),
-        ("7.0", "+get|", "names 'get|', which is not a command of Redis 7.0"),
-        ("7.0", "+get|x|y", "names 'get|x|y', which is not a command of Redis 7.0"),
-        ("6.0", "+copy", "names 'copy', which is not a command of Redis 6.0"),
-        ("7.4", "+vadd", "names 'vadd', which is not a command of Redis 7.4"),
+        ("6.0", "~* ~x", Message("ACL_PATTERN_AFTER_WILDCARD", "'~x'", "resetkeys")),
+        ("7.0", "allkeys %R~x", Message("ACL_PATTERN_AFTER_WILDCARD", "'%R~x'", "resetkeys")),
+        ("6.2", "%R~x", Message("ACL_RULE_UNKNOWN", "'%R~x'", "6.2")),
+        ("7.0", "&* &x", Message("ACL_PATTERN_AFTER_WILDCARD", "'&x'", "resetchannels")),
+        ("7.0", "allchannels &x", Message("ACL_PATTERN_AFTER_WILDCARD", "'&x'", "resetchannels")),
+        ("6.0", "&x", Message("ACL_RULE_UNKNOWN", "'&x'", "6.0")),
+        ("6.0", "allchannels", Message("ACL_RULE_UNKNOWN", "'allchannels'", "6.0")),
+        ("6.2", "reset &x", Message("ACL_PATTERN_AFTER_WILDCARD", "'&x'", "resetchannels")),
+        ("7.0", ["~a b"], Message("ACL_PATTERN_HAS_SPACE", "~a b")),
+        ("6.2", "clearselectors", Message("ACL_RULE_UNKNOWN", "'clearselectors'", "6.2")),
+        ("6.2", "(+get)", Message("ACL_RULE_UNKNOWN", "'(+get)'", "6.2")),
+        ("7.0", "(+get ~x", Message("ACL_SELECTOR_UNCLOSED")),
+        ("7.0", ['(~"a)'], Message("ACL_SELECTOR_QUOTE_UNCLOSED")),
+        ("7.0", "(+get +nosuch)", Message("ACL_COMMAND_UNKNOWN", "'nosuch'", "7.0")),
+        ("7.0", "(+get) +nosuch", Message("ACL_COMMAND_UNKNOWN", "'nosuch'", "7.0")),
+        ("7.0", "(on)", Message("ACL_RULE_UNKNOWN", "'on'", "7.0")),
+        ("7.0", "+@nosuch", Message("ACL_CATEGORY_UNKNOWN", "@nosuch")),
+        ("6.0", "allcommands +config|get", Message("ACL_SUBCOMMAND_UNSUPPORTED", "'+config|get'", "7.0")),
+        ("6.0", "+get -get +config|get", Message("ACL_SUBCOMMAND_UNSUPPORTED", "'+config|get'", "7.0")),
+        ("6.2", "-config|get", Message("ACL_SUBCOMMAND_UNSUPPORTED", "'-config|get'", "7.0")),
+        ("6.2", "+config|", Message("ACL_SUBCOMMAND_UNSUPPORTED", "'+config|'", "7.0")),
+        ("7.0", "+config|nosuch", Message("ACL_COMMAND_UNKNOWN", "'config|nosuch'", "7.0")),
+        ("7.0", "+client|no-touch", Message("ACL_COMMAND_UNKNOWN", "'client|no-touch'", "7.0")),
+        ("7.0", "-get|x", Message("ACL_COMMAND_UNKNOWN", "'get|x'", "7.0")),
+        ("7.0", "+get|", Message("ACL_COMMAND_UNKNOWN", "'get|'", "7.0")),
+        ("7.0", "+get|x|y", Message("ACL_COMMAND_UNKNOWN", "'get|x|y'", "7.0")),
+        ("6.0", "+copy", Message("ACL_COMMAND_UNKNOWN", "'copy'", "6.0")),
+        ("7.4", "+vadd", Message("ACL_COMMAND_UNKNOWN", "'vadd'", "7.4")),
     ],
 )
 def test_rules_that_a_server_refuses(version, rules, message):
     value = f"app {rules}" if isinstance(rules, str) else [["app", *rules]]
-    assert messages("user", value, version) == [f"of 'app' {message}"]
+    [error] = messages("user", value, version)
+    assert error == message and "'app'" in error and HASH[1:] not in error.lower()
 
 
 @pytest.mark.parametrize(
     ("rules", "message"),
-    [
-        ("+search.find +@search (+search.find)", None),
-        ("+nosuch", "of 'app' names 'nosuch', which is not a command of Redis 7.0"),
-    ],
+    [("+search.find +@search (+search.find)", None), ("+nosuch", Message("ACL_COMMAND_UNKNOWN", "'nosuch'", "7.0"))],
 )
 def test_a_module_brings_commands_and_categories(rules, message):
     found = messages("user", f"app {rules}", "7.0", loadmodule="/usr/lib/redis/search.so")
@@ -119,7 +117,7 @@ def test_a_selector_begins_without_channels_whatever_a_new_user_has():
 
 @pytest.mark.parametrize("name", ["a b", "a\tb", ""])
 def test_a_name_of_a_user_that_is_none(name):
-    assert messages("user", [["b", "on"], [name, "on"]], "7.0") == ["must start with the user's name, without spaces"]
+    assert messages("user", [["b", "on"], [name, "on"]], "7.0") == [Message("ACL_USER_NAME_INVALID")]
 
 
 @pytest.mark.parametrize(
@@ -127,14 +125,14 @@ def test_a_name_of_a_user_that_is_none(name):
     [
         (["KEYS ''", "FLUSHALL ''"], "6.0", None),
         (["KEYS mine", "mine ours"], "7.0", None),
-        (["KEYS get", "GET keys"], "7.0", "renames 'KEYS' to a name that is taken"),
-        (["GET mine", "KEYS MINE"], "7.0", "renames 'KEYS' to a name that is taken"),
+        (["KEYS get", "GET keys"], "7.0", Message("REDIS_RENAME_NAME_TAKEN", "KEYS")),
+        (["GET mine", "KEYS MINE"], "7.0", Message("REDIS_RENAME_NAME_TAKEN", "KEYS")),
         (["GET mine", "KEYS get"], "7.0", None),
-        (["KEYS a b"], "7.0", "must be a command and its new name, or '' to switch it off"),
+        (["KEYS a b"], "7.0", Message("REDIS_RENAME_MALFORMED")),
         (["COPY ''"], "6.2", None),
-        (["copy ''"], "6.0", "renames 'copy', which is not a command of Redis 6.0 or is renamed already"),
+        (["copy ''"], "6.0", Message("REDIS_RENAME_UNKNOWN_COMMAND", "copy", "6.0")),
         # of a built-in module: the server reads the line before it has that
-        (["vadd ''"], "8.0", "renames 'vadd', which is not a command of Redis 8.0 or is renamed already"),
+        (["vadd ''"], "8.0", Message("REDIS_RENAME_UNKNOWN_COMMAND", "vadd", "8.0")),
     ],
 )
 def test_what_a_command_may_be_called(lines, version, message):

@@ -3,6 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from messages import Message
 
 OLD = {"tls-protocols": "TLSv1.2"}
 
@@ -13,28 +14,28 @@ OLD = {"tls-protocols": "TLSv1.2"}
         ({}, ""),
         ({"tls-protocols": "TLSv1.2 TLSv1.3"}, ""),
         ({"tls-protocols": "TLSv1.3"}, ""),
-        ({"tls-protocols": "TLSv1 TLSv1.1"}, "programs on hosts speak none of these"),
+        ({"tls-protocols": "TLSv1 TLSv1.1"}, Message("TLS_PROTOCOLS_UNUSABLE", "tls-protocols")),
         # as servers take it
         ({"tls-protocols": "tlsv1.3"}, ""),
         ({**OLD, "tls-ciphers": "ECDHE-ECDSA-AES256-GCM-SHA384"}, ""),
         ({**OLD, "tls-ciphers": "ECDHE+AESGCM:ECDHE+CHACHA20"}, ""),
         # the keys are EC
-        ({**OLD, "tls-ciphers": "ECDHE-RSA-AES256-GCM-SHA384"}, "no client shares one of these"),
+        ({**OLD, "tls-ciphers": "ECDHE-RSA-AES256-GCM-SHA384"}, Message("TLS_CIPHERS_UNUSABLE", "tls-ciphers")),
         # with 1.3 they are not needed
         ({"tls-ciphers": "ECDHE-RSA-AES256-GCM-SHA384"}, ""),
-        ({"tls-ciphers": "ECDHE-ECDSA-AES256-GCM-SHA383"}, "has no cipher of TLS 1.2"),
-        ({"tls-ciphers": "TLS_AES_256_GCM_SHA384"}, "those of TLS 1.3 go into tls-ciphersuites"),
+        ({"tls-ciphers": "ECDHE-ECDSA-AES256-GCM-SHA383"}, Message("TLS_CIPHERS_UNKNOWN", "tls-ciphers")),
+        ({"tls-ciphers": "TLS_AES_256_GCM_SHA384"}, Message("TLS_CIPHERS_UNKNOWN", "tls-ciphersuites")),
         ({"tls-ciphersuites": "TLS_AES_256_GCM_SHA384:TLS_AES_128_GCM_SHA256"}, ""),
-        ({"tls-ciphersuites": "TLS_AES_128_CCM_SHA256"}, "usual clients offer none of these"),
+        ({"tls-ciphersuites": "TLS_AES_128_CCM_SHA256"}, Message("TLS_CIPHERSUITES_UNUSABLE", "tls-ciphersuites")),
         ({"tls-ciphersuites": "TLS_AES_128_CCM_SHA256:TLS_AES_128_GCM_SHA256"}, ""),
         ({**OLD, "tls-ciphersuites": "TLS_AES_128_CCM_SHA256"}, ""),
-        ({"tls-ciphersuites": "TLS_AES_256_GCM_SHA384 TLS_AES_128_GCM_SHA256"}, "is no cipher of TLS 1.3"),
+        ({"tls-ciphersuites": "TLS_AES_256_GCM_SHA384 TLS_AES_128_GCM_SHA256"}, Message("TLS_CIPHERSUITE_UNKNOWN")),
     ],
 )
-def test_what_would_let_nobody_in_is_told(settings, wrong):
+def test_rejects_unusable_ciphers(settings, wrong):
     instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
     found = [*ciphers.problems(instance)]
-    assert [wrong in text for text in found] == [True] * bool(wrong), found
+    assert found == ([wrong] if wrong else [])
     assert ciphers.shared(instance) == settings
 
 

@@ -1,15 +1,16 @@
 """The check of redis.conf by case files, and the text that comes out of it."""
 
-
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
+from messages import Message, expected, raises
 
 SCHEMA = redis_schema.load()
-CASES = Cases("redis/directives", "versions", "config", "message")
+CASES = Cases("redis/directives", "versions", "config", "errors")
 OF_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
 
@@ -20,13 +21,10 @@ def test_there_are_cases():
 
 @pytest.mark.parametrize(("name", "version"), OF_VERSIONS, ids=[f"{name}-{version}" for name, version in OF_VERSIONS])
 def test_case(name, version):
-    """Each problem begins with a sentence of the case, in any order, and there is no other."""
+    """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
-    said = sorted(f"{one.key} {one.message}" for one in redis.problems(case["config"], SCHEMA, version))
-    wanted = sorted(case["message"])
-    assert len(said) == len(wanted), said
-    for have, want in zip(said, wanted, strict=True):
-        assert have.startswith(want)
+    found = sorted(redis.problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
+    assert [with_context(one.key, one.message) for one in found] == expected(case["errors"])
 
 
 # Of each type what a server takes, at its bounds too, and what it does not; of 7.2, or of the version that is named.
@@ -86,69 +84,76 @@ ACCEPTED = [
     ("cluster-announce-client-ipv6", "::1", "valkey 8.0"),
 ]
 REFUSED = [
-    ("timeout", 2147483648, "must be from 0 to 2147483647, not 2147483648"),
-    ("timeout", "-0", "must be a whole number, not '-0'"),
-    ("acllog-max-len", 9223372036854775808, "must be from 0 to 9223372036854775807, not 9223372036854775808"),
-    ("slowlog-log-slower-than", -2, "must be from -1 to 9223372036854775807, not -2"),
-    ("hz", 0, "must be from 1 to 500, not 0"),
-    ("hz", 501, "must be from 1 to 500, not 501"),
-    ("maxmemory", "9223372036854775808", "must be from 0 to 9223372036854775807 bytes, not '9223372036854775808'"),
-    ("client-query-buffer-limit", 1048575, "must be from 1048576 to 9223372036854775807 bytes, not '1048575'"),
-    ("maxmemory-clients", "101%", "must be from 0% to 100%, not '101%'"),
-    ("maxmemory-clients", "some", "must be a size such as 256mb or a share such as 5%, not 'some'"),
-    ("unixsocketperm", 700, "is a number, of which nobody can tell whether 700 is octal; write it in quotes, such as"),
-    ("tls-key-file-pass", 0.5, "is a number to YAML, which may drop zeros of it; write it in quotes"),
-    ("tls-protocols", "TLSv1.2  TLSv1.3", "must be words of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3 with one space between"),
-    ("notify-keyspace-events", "KqE!", "must be letters of AKEg$lshzxetmdn, not '!q'"),
-    ("proc-title-template", "{title}", "must not make a blank title"),
-    ("proc-title-template", "{unixsocket} ", "must not make a blank title"),
-    ("proc-title-template", "", "must not make a blank title"),
+    ("timeout", 2147483648, Message("VAR_OUT_OF_RANGE", [0, 2147483647, 2147483648])),
+    ("timeout", "-0", Message("VAR_WRONG_TYPE", "'-0'")),
+    ("acllog-max-len", 9223372036854775808, Message("VAR_OUT_OF_RANGE", [0, 9223372036854775807, 9223372036854775808])),
+    ("slowlog-log-slower-than", -2, Message("VAR_OUT_OF_RANGE", [-1, 9223372036854775807, -2])),
+    ("hz", 0, Message("VAR_OUT_OF_RANGE", [1, 500, 0])),
+    ("hz", 501, Message("VAR_OUT_OF_RANGE", [1, 500, 501])),
+    ("maxmemory", "9223372036854775808", Message("VAR_OUT_OF_RANGE", [0, 9223372036854775807, 9223372036854775808])),
+    ("client-query-buffer-limit", 1048575, Message("VAR_OUT_OF_RANGE", [1048576, 9223372036854775807, 1048575])),
+    ("maxmemory-clients", "101%", Message("VAR_OUT_OF_RANGE", ["0%", "100%", "101%"])),
+    ("maxmemory-clients", "some", Message("VAR_INVALID_SIZE", "256mb", "5%", "some")),
+    ("unixsocketperm", 700, Message("VAR_YAML_AMBIGUOUS_NUMBER", 700, "0770")),
+    ("tls-key-file-pass", 0.5, Message("VAR_YAML_UNQUOTED_NUMBER")),
+    (
+        "tls-protocols",
+        "TLSv1.2  TLSv1.3",
+        Message("VAR_INVALID_CHOICE", "TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", "'TLSv1.2  TLSv1.3'"),
+    ),
+    ("notify-keyspace-events", "KqE!", Message("VAR_INVALID_CHOICE", "AKEg$lshzxetmdn", "'!q'")),
+    ("proc-title-template", "{title}", Message("VAR_EMPTY")),
+    ("proc-title-template", "{unixsocket} ", Message("VAR_EMPTY")),
+    ("proc-title-template", "", Message("VAR_EMPTY")),
     (
         "proc-title-template",
         "redis {name}",
-        "must use only {title}, {listen-addr}, {server-mode}, {config-file}, {port}, {tls-port}, {unixsocket}",
+        Message(
+            "VAR_INVALID_CHOICE",
+            "{title}, {listen-addr}, {server-mode}, {config-file}, {port}, {tls-port}, {unixsocket}",
+        ),
     ),
-    ("cluster-config-file", "", "must not be empty"),
-    ("unixsocket", "/" + 107 * "x", "must be at most 107 bytes long, not 108"),
+    ("cluster-config-file", "", Message("VAR_EMPTY")),
+    ("unixsocket", "/" + 107 * "x", Message("VAR_TOO_LONG", [107, 108])),
     # a server counts bytes
-    ("unixsocket", "/" + 54 * "é", "must be at most 107 bytes long, not 109"),
-    ("unixsocket", "redis.sock", "must be an absolute path, not 'redis.sock'"),
-    ("cluster-announce-hostname", "a_b", "must be a host name of letters, digits, hyphens and dots, not 'a_b'"),
-    ("cluster-announce-human-nodename", "node!", "must be a name without special characters, not 'node!'"),
-    ("locale-collate", "utf-8", "must be the name of a locale such as C.UTF-8, not 'utf-8'"),
-    ("shutdown-on-sigterm", [], "must be one of default, save, nosave, now, force, not ''"),
-    ("shutdown-on-sigterm", "save later", "must be one of default, save, nosave, now, force, not 'later'"),
-    ("shutdown-on-sigterm", "SAVE NOSAVE", "must not ask for both save and nosave"),
-    ("bind", [], "must be addresses, not ''"),
-    ("bind", "10.0.0.1 a/b c/d", "must be addresses, not 'a/b c/d'"),
-    ("bind", 17 * ["10.0.0.1"], "must be at most 16 addresses, not 17"),
-    ("bind", "", "must name an address", "6.2.14"),
-    ("latency-tracking-info-percentiles", "50 100.5 x", "must be numbers from 0 to 100, not '100.5 x'"),
-    ("oom-score-adj-values", "0 200 2001", "must be from -2000 to 2000, not 2001"),
-    ("oom-score-adj-values", "-2001 200 800", "must be from -2000 to 2000, not -2001"),
-    ("replicaof", "no ONE", "must be a host and a port; null takes it away"),
-    ("replicaof", ["", 6379], "must be a host and a port; null takes it away"),
-    ("replicaof", "redis1 6379 0", "must be a host and a port; null takes it away"),
-    ("replicaof", "redis1 0", "must end in a port, not '0'"),
-    ("replicaof", "redis1 65536", "must end in a port, not '65536'"),
-    ("save", "0 1", "must be seconds (1 or more) and changes (0 or more), not '0 1'"),
-    ("save", "1 -1", "must be seconds (1 or more) and changes (0 or more), not '1 -1'"),
-    ("client-output-buffer-limit", "master 0 0 0", "must be about normal, replica or pubsub, not 'master'"),
-    ("client-output-buffer-limit", "normal 1t 0 0", "must be a size such as 256mb, not '1t'"),
-    ("client-output-buffer-limit", "normal 0 1t 0", "must be a size such as 256mb, not '1t'"),
-    ("client-output-buffer-limit", "normal 0 0 1s", "must be a whole number, not '1s'"),
-    ("client-output-buffer-limit", "normal 0 0 2147483648", "must be from 0 to 2147483647, not 2147483648"),
-    ("loadmodule", "search.so", "must start with the absolute path of a module"),
-    ("loadmodule", [[]], "must start with the absolute path of a module"),
-    ("user", [[]], "must start with the user's name, without spaces"),
-    ("user", "", "must start with the user's name, without spaces"),
-    ("rename-command", "KEYS", "must be a command and its new name, or '' to switch it off"),
-    ("gopher-enabled", False, "works up to Redis 6.2 only, the host has 7.0", "7.0.15"),
-    ("io-threads-do-reads", True, "works up to Redis 7.4 only, the host has 8.0", "8.0.2"),
-    ("requirepass", 513 * "x", "must be at most 512 bytes long, not 513", "6.0"),
-    ("cluster-announce-client-ipv4", "::1", "must be an IPv4 address, not '::1'", "valkey 8.0"),
-    ("cluster-announce-client-ipv4", "redis1", "must be an IPv4 address, not 'redis1'", "valkey 8.0"),
-    ("cluster-announce-client-ipv6", "10.0.0.1", "must be an IPv6 address, not '10.0.0.1'", "valkey 8.0"),
+    ("unixsocket", "/" + 54 * "é", Message("VAR_TOO_LONG", [107, 109])),
+    ("unixsocket", "redis.sock", Message("VAR_INVALID_FORMAT", "redis.sock")),
+    ("cluster-announce-hostname", "a_b", Message("VAR_INVALID_FORMAT", "a_b")),
+    ("cluster-announce-human-nodename", "node!", Message("VAR_INVALID_FORMAT", "node!")),
+    ("locale-collate", "utf-8", Message("VAR_INVALID_FORMAT", "C.UTF-8", "utf-8")),
+    ("shutdown-on-sigterm", [], Message("VAR_INVALID_CHOICE", "default, save, nosave, now, force", "''")),
+    ("shutdown-on-sigterm", "save later", Message("VAR_INVALID_CHOICE", "default, save, nosave, now, force", "later")),
+    ("shutdown-on-sigterm", "SAVE NOSAVE", Message("REDIS_DIRECTIVE_CONFLICT", "nosave")),
+    ("bind", [], Message("VAR_INVALID_ADDRESS", "''")),
+    ("bind", "10.0.0.1 a/b c/d", Message("VAR_INVALID_ADDRESS", "'a/b c/d'")),
+    ("bind", 17 * ["10.0.0.1"], Message("VAR_TOO_LONG", [16, 17])),
+    ("bind", "", Message("VAR_EMPTY"), "6.2.14"),
+    ("latency-tracking-info-percentiles", "50 100.5 x", Message("VAR_OUT_OF_RANGE", [0, 100, "'100.5 x'"])),
+    ("oom-score-adj-values", "0 200 2001", Message("VAR_OUT_OF_RANGE", [-2000, 2000, 2001])),
+    ("oom-score-adj-values", "-2001 200 800", Message("VAR_OUT_OF_RANGE", [-2000, 2000, -2001])),
+    ("replicaof", "no ONE", Message("VAR_INVALID_FORMAT")),
+    ("replicaof", ["", 6379], Message("VAR_INVALID_FORMAT")),
+    ("replicaof", "redis1 6379 0", Message("VAR_INVALID_FORMAT")),
+    ("replicaof", "redis1 0", Message("VAR_OUT_OF_RANGE", 0)),
+    ("replicaof", "redis1 65536", Message("VAR_OUT_OF_RANGE", 65536)),
+    ("save", "0 1", Message("VAR_OUT_OF_RANGE", [1, 0, "'0 1'"])),
+    ("save", "1 -1", Message("VAR_OUT_OF_RANGE", [1, 0, "'1 -1'"])),
+    ("client-output-buffer-limit", "master 0 0 0", Message("VAR_INVALID_CHOICE", "master")),
+    ("client-output-buffer-limit", "normal 1t 0 0", Message("VAR_INVALID_SIZE", "256mb", "1t")),
+    ("client-output-buffer-limit", "normal 0 1t 0", Message("VAR_INVALID_SIZE", "256mb", "1t")),
+    ("client-output-buffer-limit", "normal 0 0 1s", Message("VAR_WRONG_TYPE", "1s")),
+    ("client-output-buffer-limit", "normal 0 0 2147483648", Message("VAR_OUT_OF_RANGE", [0, 2147483647, 2147483648])),
+    ("loadmodule", "search.so", Message("VAR_PATH_NOT_ABSOLUTE")),
+    ("loadmodule", [[]], Message("VAR_PATH_NOT_ABSOLUTE")),
+    ("user", [[]], Message("ACL_USER_NAME_INVALID")),
+    ("user", "", Message("ACL_USER_NAME_INVALID")),
+    ("rename-command", "KEYS", Message("REDIS_RENAME_MALFORMED", "''")),
+    ("gopher-enabled", False, Message("REDIS_DIRECTIVE_REMOVED", ["6.2", "7.0"]), "7.0.15"),
+    ("io-threads-do-reads", True, Message("REDIS_DIRECTIVE_REMOVED", ["7.4", "8.0"]), "8.0.2"),
+    ("requirepass", 513 * "x", Message("VAR_TOO_LONG", [512, 513]), "6.0"),
+    ("cluster-announce-client-ipv4", "::1", Message("VAR_INVALID_ADDRESS", "IPv4", "'::1'"), "valkey 8.0"),
+    ("cluster-announce-client-ipv4", "redis1", Message("VAR_INVALID_ADDRESS", "IPv4", "redis1"), "valkey 8.0"),
+    ("cluster-announce-client-ipv6", "10.0.0.1", Message("VAR_INVALID_ADDRESS", "IPv6", "10.0.0.1"), "valkey 8.0"),
 ]
 
 
@@ -166,13 +171,13 @@ def test_a_value_that_a_server_takes(said):
 def test_a_value_that_a_server_refuses(said):
     name, value, message, *version = said
     [found] = messages({name: value}, *version, together=False)
-    assert found.startswith(message)
+    assert found == message
 
 
 PAIR = {"tls-cert-file": "/c", "tls-key-file": "/k"}
 TLS = {**PAIR, "tls-ca-cert-file": "/a"}
-NO_AUTHORITY = "needs tls-ca-cert-file or tls-ca-cert-dir"
-TOO_HIGH = "must be at most 55535 in a cluster, or cluster-port must be set: the cluster's own port is 10000 higher"
+NO_AUTHORITY = Message("TLS_DIRECTIVE_MISSING", "tls-ca-cert-file", "tls-ca-cert-dir")
+TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
 
 
 @pytest.mark.parametrize(
@@ -184,18 +189,15 @@ TOO_HIGH = "must be at most 55535 in a cluster, or cluster-port must be set: the
         ({"cluster-enabled": True, "port": 60000, "tls-port": 6390, "tls-cluster": True, **TLS}, []),
         ({"cluster-enabled": True, "tls-port": 55536, "tls-cluster": True, **TLS}, [("tls-port", TOO_HIGH)]),
         ({"cluster-enabled": False, "port": 60000, "replicaof": "redis1 6379"}, []),
-        ({"cluster-enabled": True, "bind": "", "unixsocket": "/s"}, [("bind", "must name an address in a cluster")]),
+        ({"cluster-enabled": True, "bind": "", "unixsocket": "/s"}, [("bind", Message("CLUSTER_BIND_EMPTY"))]),
         ({"port": 0, "unixsocket": "/s"}, []),
         ({"port": 0, "tls-port": 0, "unixsocket": "/s"}, []),
         ({"port": 0, "tls-port": 6390, **TLS}, []),
-        (
-            {"port": 0, "unixsocket": ""},
-            [("port", "must not be 0 without tls-port or unixsocket: nothing would listen")],
-        ),
+        ({"port": 0, "unixsocket": ""}, [("port", Message("REDIS_NO_LISTENER"))]),
         ({"bind": "", "unixsocket": "/s"}, []),
-        ({"bind": ""}, [("bind", "must not be empty without unixsocket: nothing would listen")]),
-        ({"tls-port": 6379, **TLS}, [("tls-port", "is 6379, which is the port without TLS")]),
-        ({"port": 6390, "tls-port": 6390, **TLS}, [("tls-port", "is 6390, which is the port without TLS")]),
+        ({"bind": ""}, [("bind", Message("REDIS_NO_LISTENER"))]),
+        ({"tls-port": 6379, **TLS}, [("tls-port", Message("TLS_PORT_CONFLICT", 6379))]),
+        ({"port": 6390, "tls-port": 6390, **TLS}, [("tls-port", Message("TLS_PORT_CONFLICT", 6390))]),
         ({"tls-port": 6390, **TLS}, []),
         ({"tls-port": 6390, **PAIR}, [("tls-port", NO_AUTHORITY)]),
         ({"tls-port": 6390, **PAIR, "tls-ca-cert-dir": "/d"}, []),
@@ -207,7 +209,7 @@ TOO_HIGH = "must be at most 55535 in a cluster, or cluster-port must be set: the
         ({"tls-port": 6390, "tls-replication": True, **PAIR}, [("tls-replication", NO_AUTHORITY)]),
         ({"tls-cluster": False, "tls-replication": False}, []),
         ({"io-threads": 82, "maxclients": 182}, []),
-        ({"io-threads": 82, "maxclients": 181}, [("maxclients", "must be at least 182 with 82 io-threads")]),
+        ({"io-threads": 82, "maxclients": 181}, [("maxclients", Message("REDIS_MAXCLIENTS_TOO_LOW", 182, 82))]),
         ({"io-threads": 128}, []),
         ({"user": "app on", "aclfile": ""}, []),
         ({"aclfile": "/etc/redis/users.acl"}, []),
@@ -221,22 +223,22 @@ def test_what_goes_together(config, found):
     ("user", "more", "version", "found"),
     [
         # before 7.0 a new user may use all channels, unless the file says otherwise
-        ("app on &news", {}, "6.2", ["of 'app' has '&news' after all are allowed; write resetchannels before it"]),
+        ("app on &news", {}, "6.2", [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")]),
         ("app on &news", {"acl-pubsub-default": "resetchannels"}, "6.2", []),
         ("app on &news", {}, "7.0", []),
         (
             "app on &news",
             {"acl-pubsub-default": "allchannels"},
             "7.0",
-            ["of 'app' has '&news' after all are allowed; write resetchannels before it"],
+            [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")],
         ),
         # what a module brings along is not known here
-        ("app on +search.find", {}, "7.0", ["of 'app' names 'search.find', which is not a command of Redis 7.0"]),
+        ("app on +search.find", {}, "7.0", [Message("ACL_COMMAND_UNKNOWN", "app", "search.find", "7.0")]),
         ("app on +search.find", {"loadmodule": "/usr/lib/redis/search.so"}, "7.0", []),
         ("app on +search.find", {"include": "/etc/redis/more.conf"}, "7.0", []),
         # of a version that is not known, the newest of Redis speaks
-        ("app on +nosuch", {}, None, ["of 'app' names 'nosuch', which is not a command of Redis 8.0"]),
-        ("app on +nosuch", {}, "5:*", ["of 'app' names 'nosuch', which is not a command of Redis 8.0"]),
+        ("app on +nosuch", {}, None, [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
+        ("app on +nosuch", {}, "5:*", [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
     ],
 )
 def test_a_user_is_judged_by_what_stands_beside_it(user, more, version, found):
@@ -260,11 +262,11 @@ def test_what_only_their_own_package_can(config, version, vendor, is_fine):
 @pytest.mark.parametrize("name", ["threads", "search threads", "search/threads"])
 def test_a_name_that_no_module_can_have(name):
     [message] = messages({name: 4, "loadmodule": "/usr/lib/redis/search.so"})
-    assert message.startswith("is not a Redis directive")
+    assert message == Message("REDIS_DIRECTIVE_UNKNOWN")
 
 
 def test_a_name_that_is_a_number_is_none():
-    assert messages({6379: "x"}) == ["is not a Redis directive"]
+    assert messages({6379: "x"}) == [Message("REDIS_DIRECTIVE_UNKNOWN")]
 
 
 def test_a_value_is_told_with_what_is_wrong_with_it():
@@ -272,7 +274,7 @@ def test_a_value_is_told_with_what_is_wrong_with_it():
 
 
 def test_what_is_no_version_is_not_taken_for_one():
-    with pytest.raises(ValueError, match="'newest' is not a version such as 7.0.15"):
+    with raises(ValueError, "REDIS_VERSION_INVALID", "newest"):
         redis.entry("maxmemory", SCHEMA, "newest")
 
 
@@ -356,7 +358,7 @@ def test_size(size, number):
 @pytest.mark.parametrize("size", ["", "mb", "1t", "1.5gb", "-1", "1 mb", True, "٣"])
 def test_no_size(size):
     """Sizes that the server does not know."""
-    with pytest.raises(ValueError, match="must be a size such as 256mb"):
+    with raises(ValueError, "VAR_INVALID_SIZE", repr(size)):
         redis.size_in_bytes(size)
 
 

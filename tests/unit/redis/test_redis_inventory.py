@@ -2,7 +2,7 @@
 
 `hosts` gives each instance its variables, its `machine` and, when it was observed, `facts`; `common` are variables of
 all of them, `sentinel_hosts` the hosts of the group redis_sentinel, those that are no instance with their variables.
-`errors` and `warnings` are the sentences, in order.
+`errors` and `warnings` are [CODE, value, ...], in order; a last value such as '[a, b]' lists the affected hosts.
 """
 
 import re
@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
+from messages import Message, expected
 
 HOST = ("says", "machine", "origins", "broken", "facts")
 CASES = Cases("redis/inventory", "common", "errors", "warnings", hosts=HOST, sentinel_hosts=HOST)
@@ -52,7 +53,16 @@ def test_no_value_breaks_the_check(name, value, mode):
     values, broken = variables.usable({"redis_mode": mode, name: value}, redis_schema.options())
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
     errors, _warnings = redis_inventory.check(instances(case), redis_schema.options(), redis_schema.load())
-    assert [text for text in errors if text.startswith(f"{name}: ")] or not broken
+    assert [text for text in errors if f"] {name}: " in text] or not broken
+
+
+def passwords_in(value, key=""):
+    """Return the passwords in nested variables, except those short enough to occur in a message by chance."""
+    if isinstance(value, dict):
+        return [secret for name, item in value.items() for secret in passwords_in(item, str(name))]
+    if isinstance(value, list):
+        return [secret for item in value for secret in passwords_in(item, key)]
+    return [str(value)] if key.endswith("password") and len(str(value)) > 5 else []
 
 
 def test_there_are_cases():
@@ -67,8 +77,12 @@ def test_check(path):
     others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
     sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
     errors, warnings = redis_inventory.check(found, redis_schema.options(), redis_schema.load(), sentinel_hosts)
-    assert errors == case.get("errors", [])
-    assert warnings == case.get("warnings", [])
+    assert errors == expected(case.get("errors"))
+    assert warnings == expected(case.get("warnings"))
+    for message, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", []), strict=True):
+        # A message that applies to all hosts has no host list.
+        assert not message.endswith("]") or message.endswith(str(entry[-1]))
+        assert not [secret for instance in found for secret in passwords_in(instance.values) if secret in message]
 
 
 BACKUPS = [path for path in CASES.paths if path.stem.startswith("backup_")]
@@ -306,32 +320,19 @@ def test_a_host_without_a_deployment_makes_none_up():
     [
         ("cache", False, None, []),
         ("a", True, None, []),
-        ("a", False, None, ["there is none called a; write a deployment, such as -e target=cache (cache, single)"]),
-        (
-            "single",
-            False,
-            ["sentinel"],
-            ["there is none called single; write a deployment, such as -e target=cache (cache)"],
-        ),
-        ("", False, None, ["is missing; write a deployment, such as -e target=cache (cache, single)"]),
-        (
-            "z",
-            True,
-            None,
-            [
-                "there is none called z; write a deployment or a host of one, such as -e target=cache "
-                "(cache, single, a, b, c, d)"
-            ],
-        ),
+        ("a", False, None, [Message("REDIS_TARGET_UNKNOWN", "a", "-e target=cache", "(cache, single)")]),
+        ("single", False, ["sentinel"], [Message("REDIS_TARGET_UNKNOWN", "single", "-e target=cache", "(cache)")]),
+        ("", False, None, [Message("VAR_MISSING", "-e target=cache", "(cache, single)")]),
+        ("z", True, None, [Message("REDIS_TARGET_UNKNOWN", "z", "-e target=cache", "(cache, single, a, b, c, d)")]),
     ],
 )
 def test_the_name_that_a_verb_is_given(value, hosts, among, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE, "d": single}})
     said = redis_deployments.validate_target("target", value, declared, hosts=hosts, modes=among)
-    assert list(said) == [f"target: {text}" for text in found]
+    assert list(said) == found
     assert list(redis_deployments.validate_target("target", "a", {})) == [
-        "target: there is none called a; write a deployment, such as -e target=cache ()"
+        Message("REDIS_TARGET_UNKNOWN", "a", "-e target=cache")
     ]
 
 
@@ -358,15 +359,15 @@ def test_passwords_change_on_all_who_share_them(playing, missing):
         "single": {"nodes": [{"host": "d"}], "sentinels": []},
     }
     said = list(redis_deployments.rotated_in_part("cache", declared, {"x": "cache", "y": "single"}, [*playing]))
-    assert [text.split(" leaves out ")[1].split(", and ")[0] for text in said] == [", ".join(missing)][: len(missing)]
+    assert said == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
+    assert {*re.findall(r"\b[bcdwxy]\b", " ".join(said))} <= {*missing}
 
 
-@pytest.mark.parametrize(("count", "found"), [(1, []), (2, ["a is a deployment and one of its hosts"])])
+@pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "redis_remove", "a")])])
 def test_a_host_that_is_called_as_its_deployment_is_not_mistaken_for_all(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
     said = redis_deployments.validate_target("redis_remove", "a", declared, hosts=True)
-    whole = "redis_remove: {}; give that host another name in the inventory"
-    assert list(said) == [whole.format(text) for text in found]
+    assert list(said) == found
 
 
 @pytest.mark.parametrize("page", ["redis-deployments", "reliability"])

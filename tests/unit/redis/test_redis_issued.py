@@ -6,6 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import issued
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, inventory, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from issued_certificates import authority, certificate
+from messages import Message
 
 
 @pytest.fixture
@@ -42,23 +43,23 @@ def test_the_one_of_its_host_is_what_a_server_is_to_have(folder, wrong):
 
 def warnings(folder, **values):
     instance = Instance("redis1", ("192.0.2.1", 22), values, {}, {}, {}, authority=str(folder))
-    return " ".join(text for refuse, text, _names in certificates.risks([instance]) if not refuse)
+    return [text for refuse, text, _names in certificates.risks([instance]) if not refuse]
 
 
 def test_one_in_the_name_of_no_host_is_told_while_a_host_has_none(folder):
-    assert "no host" not in warnings(folder, redis_tls="both")
+    assert Message("TLS_CERT_UNUSED") not in warnings(folder, redis_tls="both")
     certificate(folder, "ca", host="redis1.example.org")
-    assert "no host is called as redis1.example.org.crt" in warnings(folder, redis_tls="both")
+    assert Message("TLS_CERT_UNUSED", "redis1.example.org.crt") in warnings(folder, redis_tls="both")
     # another inventory may have its own there
     certificate(folder, "ca")
-    assert "no host" not in warnings(folder, redis_tls="both")
+    assert Message("TLS_CERT_UNUSED") not in warnings(folder, redis_tls="both")
 
 
 @pytest.mark.parametrize(
     "tls, clients, warned", [("off", "both", True), ("off", "password", False), ("required", "both", False)]
 )
 def test_certificates_of_clients_are_nothing_without_tls(folder, tls, clients, warned):
-    assert ("no client is asked" in warnings(folder, redis_tls=tls, redis_tls_clients=clients)) == warned
+    assert (Message("TLS_CLIENT_AUTH_INACTIVE") in warnings(folder, redis_tls=tls, redis_tls_clients=clients)) == warned
 
 
 @pytest.mark.parametrize(
@@ -68,14 +69,13 @@ def test_certificates_of_clients_are_nothing_without_tls(folder, tls, clients, w
 def test_a_deployment_moves_to_another_ca_with_all_of_its_hosts(why, left_out, refused):
     declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
     found = certificates.moved_in_part(declared, {"a": {"instance": {"certificate": why}}}, {left_out})
-    assert [f"--limit leaves out {left_out}," in text for text in found] == [True] * refused
+    assert [*found] == [Message("TLS_CA_CHANGE_PARTIAL", "--limit", left_out)] * refused
 
 
 def test_a_ca_between_stands_below_it(folder, wrong):
     authority(folder, "between", by="ca")
     certificate(folder, "between")
-    [sentence] = wrong()
-    assert "does not lead to /ca.crt" in sentence
+    assert wrong() == [Message("TLS_CERT_UNTRUSTED", "/ca.crt")]
     with open(folder / "issued/redis1.crt", "a") as file:
         file.write((folder / "between.crt").read_text())
     assert wrong() == []
@@ -93,7 +93,7 @@ def test_a_ca_between_stands_below_it(folder, wrong):
 )
 def test_it_has_to_name_where_clients_connect(folder, wrong, names, address, good):
     certificate(folder, "ca", names)
-    assert ["does not name" in text for text in wrong(address)] == [True] * (not good)
+    assert wrong(address) == [Message("TLS_CERT_NAME_MISMATCH", address)] * (not good)
 
 
 @pytest.mark.parametrize(
@@ -108,12 +108,12 @@ def test_it_has_to_name_where_clients_connect(folder, wrong, names, address, goo
 def test_what_servers_show_to_each_other_is_for_clients_too(folder, wrong, mode, clients, good):
     certificate(folder, "ca", more=["extendedKeyUsage=serverAuth"])
     found = wrong(redis_mode=mode, redis_tls_clients=clients)
-    assert ["issued for clientAuth" in text for text in found] == [True] * (not good)
+    assert found == [Message("TLS_CERT_NO_CLIENT_AUTH")] * (not good)
 
 
 def test_one_for_clients_alone_is_none_of_a_server(folder, wrong):
     certificate(folder, "ca", more=["extendedKeyUsage=clientAuth"])
-    assert ["have one issued for serverAuth" in text for text in wrong()] == [True]
+    assert wrong() == [Message("TLS_CERT_NO_SERVER_AUTH")]
 
 
 def test_it_has_to_be_valid_now(folder, wrong, monkeypatch):
@@ -126,16 +126,16 @@ def test_it_has_to_be_valid_now(folder, wrong, monkeypatch):
             return real.now(tz) - issued.datetime.timedelta(days=2)
 
     monkeypatch.setattr(issued.datetime, "datetime", Earlier)
-    assert ["issued/redis1.crt is not valid before" in text for text in wrong()] == [True]
+    assert wrong() == [Message("TLS_CERT_NOT_YET_VALID", "issued/redis1.crt")]
 
 
 def test_one_that_nobody_reads_or_everybody_is_named(folder, wrong):
     certificate(folder, "ca")
     path = folder / "issued/redis1.crt"
     path.rename(path.with_suffix(".pem"))
-    assert "issued/redis1.pem is not read by this name; call it redis1.crt, and its key redis1.key" in wrong()[0]
+    assert wrong() == [Message("TLS_FILE_MISNAMED", "issued/redis1.pem", "redis1.crt", "redis1.key")]
     path.write_text(path.with_suffix(".pem").read_text() + path.with_suffix(".key").read_text())
-    assert ["has a private key" in text for text in wrong()] == [True]
+    assert wrong() == [Message("TLS_CERT_CONTAINS_KEY")]
 
 
 def test_each_mistake_is_one_sentence(folder, wrong):
@@ -143,24 +143,24 @@ def test_each_mistake_is_one_sentence(folder, wrong):
     key = folder / "issued/redis1.key"
     was = key.read_text()
     key.unlink()
-    assert wrong() == ["redis_ca_dir: /issued/redis1.key is missing beside redis1.crt; put it there, or take both away"]
+    assert wrong() == [Message("TLS_KEY_PAIR_INCOMPLETE", "redis_ca_dir", "/issued/redis1.key", "redis1.crt")]
     key.write_text((folder / "ca.key").read_text())
-    assert "is of another key than redis1.key" in wrong()[0]
+    assert wrong() == [Message("TLS_CERT_KEY_MISMATCH", "redis1.key")]
     key.write_text("$ANSIBLE_VAULT;1.1;AES256\n6161\n")
     assert wrong() == []
     key.write_text("no key")
-    assert "in PEM" in wrong()[0]
+    assert wrong() == [Message("TLS_CERT_UNREADABLE")]
     key.write_text(was)
     (folder / "ca.crt").unlink()
-    assert "is of a CA that is not there" in wrong()[0]
+    assert wrong() == [Message("TLS_CA_MISSING", "/ca.crt")]
 
 
 @pytest.mark.parametrize(
     ("address", "clients", "part"),
     [
         ("192.0.2.1", "password", ""),
-        ("192.0.2.9", "password", "does not name 192.0.2.9"),
-        ("192.0.2.1", "both", "is for servers alone"),
+        ("192.0.2.9", "password", Message("TLS_CERT_NAME_MISMATCH", "192.0.2.9", "[redis1]")),
+        ("192.0.2.1", "both", Message("TLS_CERT_NO_CLIENT_AUTH", "[redis1]")),
     ],
 )
 def test_that_of_a_host_with_a_sentinel_alone_is_of_the_ca_of_what_it_watches(folder, address, clients, part):
@@ -174,5 +174,13 @@ def test_that_of_a_host_with_a_sentinel_alone_is_of_the_ca_of_what_it_watches(fo
     ]
     watching = [*servers, Instance("redis1", (address, 22), common, {}, {}, **usual, authority="elsewhere")]
     errors, _warnings = inventory.check(servers, schema.options(), schema.load(), watching)
-    wrong = [text for text in errors if text.startswith("redis_ca_dir")]
-    assert [part in text and "[redis1]" in text for text in wrong] == [True] * bool(part)
+    assert [error for error in errors if "redis_ca_dir" in error] == ([part] if part else [])
+
+
+def test_inventory_check_rejects_truncated_trusted_ca(folder):
+    (folder / "trusted").mkdir()
+    (folder / "trusted/new.crt").write_text((folder / "ca.crt").read_text()[:300])
+    values = {"redis_deployment": "cache", "redis_password": "long enough for all", "redis_tls": "required"}
+    instance = Instance("redis1", ("192.0.2.1", 22), values, {}, {}, **schema.baselines(), authority=str(folder))
+    errors, _warnings = inventory.check([instance], schema.options(), schema.load())
+    assert errors == [Message("TLS_CA_UNREADABLE", "redis_ca_dir", "trusted/new.crt")]

@@ -1,8 +1,10 @@
 """What the schema says of directives, told once more from the servers' sources: what a run and a refusal depend on."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from messages import Message
 
 SCHEMA = redis_schema.load()
 
@@ -41,9 +43,8 @@ def test_what_only_a_start_can_change(version, names):
 
 def is_known(name, version):
     found = redis.problems({name: "x"}, SCHEMA, version, together=False)
-    return not any(
-        words in one.message for one in found for words in ("needs Redis", "works up to", "is a directive of Valkey")
-    )
+    unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
+    return not any(code_of(one.message) in unsupported for one in found)
 
 
 # The least and the most that a server takes, where it is not what the type can hold.
@@ -145,12 +146,13 @@ def test_where_no_bounds_are_named_there_are_none():
 def test_a_choice_has_these_words(names, words):
     for name in names:
         [found] = redis.problems({name: "other"}, SCHEMA, "8.0", together=False)
-        assert found.message == f"must be one of {words}, not 'other'"
+        assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
+        assert redis.entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
 def test_a_log_level_came_with_7_2():
     [found] = redis.problems({"loglevel": "nothing"}, SCHEMA, "6.0")
-    assert found.message == "must be one of debug, verbose, notice, warning, not 'nothing'"
+    assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
 
 @pytest.mark.parametrize(

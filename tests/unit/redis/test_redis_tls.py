@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.tls import leve
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import shown
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import clients, levels, on_the_way
+from messages import Message
 
 
 def instance(name, deployment="cache", tls="required", found=None, mode="sentinel", **more):
@@ -85,8 +86,7 @@ def test_no_further_step_while_a_sentinel_does_not_watch(sentinel, reached):
 def test_the_plain_port_stays_open_for_who_still_comes_by_it():
     one = instance("redis1", found="linked", plain=["192.0.2.7"])
     assert after_a_run(one, instance("redis2", found="linked")) == {"cache": "linked"}
-    [sentence] = after_a_run.said
-    assert sentence.endswith("may still come without, and the next one goes on when nobody does any more (192.0.2.7)")
+    assert after_a_run.said == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
 
 
 def test_those_with_a_common_sentinel_go_together_as_far_as_it_speaks_tls():
@@ -174,7 +174,8 @@ def test_a_run_is_told_of_certificates_that_are_due_where_nothing_answers(monkey
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
     for found in (drift.drift(want), sentinel_drift.drift(want)):
-        assert [found["certificate"], found["client_certificate"], found["trusts"]] == ["it has none"] * 2 + [False]
+        assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
+        assert found["trusts"] is False
     assert "certificate" not in drift.drift({**want, "certificate": None})
 
 

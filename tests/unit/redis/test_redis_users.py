@@ -4,6 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import missed
+from messages import Message
 
 USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
@@ -66,6 +67,4 @@ def test_nobody_is_taken_away_as_whom_an_application_logs_in(policy, uses, told)
     values = {"redis_users": declared, "redis_users_policy": policy}
     members = [Instance("redis1", ("redis1", 22), values, {}, {}, {})]
     found = [*missed({"cache": members}, lambda: {"app1": uses})]
-    assert [f"{uses['app_env_redis_user']!r} would be taken away, and app1 logs in so" in text for text in found] == (
-        [True] if told else []
-    )
+    assert found == ([Message("ACL_USER_NEEDED_BY_APP", uses["app_env_redis_user"], "app1")] if told else [])

@@ -3,12 +3,6 @@ redis:
   b: {found: {listeners: [{process: {unit: r.service, program: '', name: redis-server, folder: ''}}]}}
   c: {found: {listeners: [{process: {unit: r.service, program: '', name: '', folder: /}}]}}
 errors:
-  - >-
-    redis_port: port 6379 of a is served by r.service (/usr/bin/redis-server); stop and disable it (systemctl disable
-    --now r.service), or write another redis_port
-  - >-
-    redis_port: port 6379 of b is served by r.service (redis-server); stop and disable it (systemctl disable --now
-    r.service), or write another redis_port
-  - >-
-    redis_port: port 6379 of c is served by r.service; stop and disable it (systemctl disable --now r.service), or
-    write another redis_port
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, r.service, /usr/bin/redis-server, systemctl disable --now r.service]
+  - [HOST_PORT_IN_USE, redis_port, 6379, b, r.service, redis-server, systemctl disable --now r.service]
+  - [HOST_PORT_IN_USE, redis_port, 6379, c, r.service, systemctl disable --now r.service]

@@ -1,4 +1,4 @@
 redis:
   a: {found: {listeners: [{user: nobody, suspects: [else.service]}]}}
 errors:
-  - 'redis_port: port 6379 of a is served by a process of nobody that cannot be seen; stop it, or write another redis_port'
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, nobody]

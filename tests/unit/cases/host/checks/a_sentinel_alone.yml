@@ -8,7 +8,5 @@ sentinels:
       own: [10.0.0.7]
       listeners: [{port: 26379, address: 203.0.113.7, process: {unit: sentinel.service, program: /opt/redis-server}}]
 errors:
-  - >-
-    redis_sentinel_port: port 26379 of s is served by sentinel.service (/opt/redis-server); stop and disable it (systemctl
-    disable --now sentinel.service), or write another redis_sentinel_port
-  - 'redis_sentinel_bind: s has no address 203.0.113.7 (it has 10.0.0.7); write redis_sentinel_bind: [10.0.0.7]'
+  - [HOST_PORT_IN_USE, redis_sentinel_port, 26379, sentinel.service, /opt/redis-server, systemctl disable --now sentinel.service]
+  - [HOST_ADDRESS_MISSING, redis_sentinel_bind, 'redis_sentinel_bind: [10.0.0.7]', [203.0.113.7, 10.0.0.7]]

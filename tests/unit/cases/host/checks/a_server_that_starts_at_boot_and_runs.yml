@@ -12,9 +12,5 @@ redis:
     found:
       at_boot: [{unit: redis.service, program: /opt/redis-server, conf: /etc/6400.conf, port: 6400, addresses: ['*'], folder: /srv}]
 errors:
-  - >-
-    redis_port: port 6379 of a is served by redis.service (/opt/redis-server); stop and disable it (systemctl disable
-    --now redis.service), or write another redis_port
-  - >-
-    redis_data_dir: /var/lib/redis of b is the folder of redis.service (/opt/redis-server, data in /var/lib/redis);
-    stop and disable it (systemctl disable --now redis.service) and move its data, or write another redis_data_dir
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, redis.service, /opt/redis-server, systemctl disable --now redis.service]
+  - [HOST_DIRECTORY_IN_USE, redis_data_dir, /var/lib/redis, b, redis.service, /opt/redis-server, systemctl disable --now redis.service]

@@ -2,6 +2,4 @@
 redis:
   a: {found: {listeners: [{port: 6379, process: {pid: 1, unit: proxy.socket, program: /usr/lib/systemd/systemd}}]}}
 errors:
-  - >-
-    redis_port: port 6379 of a is served by proxy.socket (/usr/lib/systemd/systemd); stop and disable it
-    (systemctl disable --now proxy.socket), or write another redis_port
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, proxy.socket, /usr/lib/systemd/systemd, systemctl disable --now proxy.socket]

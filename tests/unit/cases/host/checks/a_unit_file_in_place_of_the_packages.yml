@@ -2,6 +2,4 @@ redis:
   a: {found: {units: {redis-server.service: {path: /etc/systemd/system/redis-server.service, program: /opt/redis-server}}}}
   b: {found: {units: {redis-server.service: {path: /etc/systemd/system/redis-server.service, program: /usr/bin/redis-server}}}}
 errors:
-  - >-
-    redis_instance: a has a unit file of its own, /etc/systemd/system/redis-server.service, which runs /opt/redis-server in
-    place of the redis-server.service of the package; stop what it runs and take the file away
+  - [UNIT_FILE_OVERRIDDEN, redis_instance, a, /etc/systemd/system/redis-server.service, /opt/redis-server, redis-server.service]

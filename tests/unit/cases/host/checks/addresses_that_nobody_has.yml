@@ -18,16 +18,8 @@ redis:
     says: {redis_config: {bind-source-addr: '2001:db8::9'}}
     found: {unusable: ['2001:db8::9'], own: [10.0.0.5]}
 errors:
-  - >-
-    redis_bind: a has no address 203.0.113.11 and no 203.0.113.12 (it has 10.0.0.5, 10.0.0.6); write redis_bind:
-    [10.0.0.5, 127.0.0.1]
-  - >-
-    redis_bind: b has no address 203.0.113.11 (it has none but the loopback's); write redis_bind: [127.0.0.1]
-  - >-
-    redis_bind: c has no address 2001:db8::9 (it has 10.0.0.5, 2001:db8::5); write redis_bind: [127.0.0.1,
-    2001:db8::5]
-  - >-
-    redis_bind: d has no address 2001:db8::9 (it has 10.0.0.5); write redis_bind: [127.0.0.1]
-  - >-
-    bind-source-addr in redis_config: f has no address 2001:db8::9 (it has 10.0.0.5); write bind-source-addr: one that
-    it has
+  - [HOST_ADDRESS_MISSING, redis_bind, 'redis_bind: [10.0.0.5, 127.0.0.1]', [a, 203.0.113.11, 203.0.113.12, '10.0.0.5, 10.0.0.6']]
+  - [HOST_ADDRESS_MISSING, redis_bind, 'redis_bind: [127.0.0.1]', [b, 203.0.113.11]]
+  - [HOST_ADDRESS_MISSING, redis_bind, 'redis_bind: [127.0.0.1, 2001:db8::5]', [c, '2001:db8::9', '10.0.0.5, 2001:db8::5']]
+  - [HOST_ADDRESS_MISSING, redis_bind, 'redis_bind: [127.0.0.1]', [d, '2001:db8::9', 10.0.0.5]]
+  - [HOST_ADDRESS_MISSING, bind-source-addr, redis_config, [f, '2001:db8::9', 10.0.0.5]]

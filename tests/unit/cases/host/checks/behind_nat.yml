@@ -3,4 +3,4 @@ redis:
     says: {redis_mode: replication, redis_address: 203.0.113.11}
     found: {unusable: [203.0.113.11], own: ['2001:db8::5', 10.0.0.5]}
 errors:
-  - 'redis_bind: a has no address 203.0.113.11 (it has 2001:db8::5, 10.0.0.5); write redis_bind: [127.0.0.1, 10.0.0.5]'
+  - [HOST_ADDRESS_MISSING, redis_bind, 'redis_bind: [127.0.0.1, 10.0.0.5]', [a, 203.0.113.11, '2001:db8::5, 10.0.0.5']]

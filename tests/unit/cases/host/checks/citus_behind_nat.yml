@@ -1,4 +1,4 @@
 citus:
   a: {says: {citus_address: 203.0.113.11}, found: {unusable: [203.0.113.11], own: [10.0.0.5]}}
 errors:
-  - 'citus_bind: a has no address 203.0.113.11 (it has 10.0.0.5); write citus_bind: [127.0.0.1, 10.0.0.5]'
+  - [HOST_ADDRESS_MISSING, citus_bind, 'citus_bind: [127.0.0.1, 10.0.0.5]', [a, 203.0.113.11, 10.0.0.5]]

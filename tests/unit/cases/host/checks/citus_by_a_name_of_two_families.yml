@@ -6,6 +6,4 @@ citus:
     says: {citus_address: b.net, citus_bind: [10.0.0.2]}
     found: {own: [10.0.0.2], names: {a.net: {addresses: ['fd00::1', 10.0.0.1]}, b.net: {addresses: [127.0.1.1], in_hosts: true}}}
 errors:
-  - >-
-    citus_address: b resolves its own name b.net to 127.0.1.1 (/etc/hosts), where no other machine reaches it; write
-    citus_address: 10.0.0.2, or take the line out of /etc/hosts
+  - [HOST_OWN_NAME_LOOPBACK, citus_address, b, b.net, 127.0.1.1, /etc/hosts, 'citus_address: 10.0.0.2']

@@ -6,9 +6,5 @@ citus:
     says: {citus_address: 10.0.0.2, citus_bind: [10.0.0.2]}
     found: {own: [10.0.0.2], names: {a.net: {addresses: [10.0.0.9]}}}
 errors:
-  - >-
-    citus_address: a resolves a.net to 10.0.0.9, and a does not listen on 10.0.0.9; write citus_address: 10.0.0.1, or
-    add 10.0.0.9 to citus_bind
-  - >-
-    citus_address: b resolves a.net to 10.0.0.9, and a does not listen on 10.0.0.9; write citus_address: 10.0.0.1, or
-    add 10.0.0.9 to citus_bind
+  - [HOST_NAME_NOT_BOUND, citus_address, 'citus_address: 10.0.0.1', citus_bind, [a, a.net, 10.0.0.9]]
+  - [HOST_NAME_NOT_BOUND, citus_address, 'citus_address: 10.0.0.1', citus_bind, [b, a.net, 10.0.0.9, a]]

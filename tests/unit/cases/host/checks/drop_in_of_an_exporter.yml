@@ -6,6 +6,4 @@ watched:
       overrides:
         prometheus-node-exporter.service: {ExecStart: [{path: /etc/o.conf, value: /usr/bin/x -redis.password geheim}]}
 errors:
-  - >-
-    /etc/o.conf of a has its own ExecStart for prometheus-node-exporter.service, so that what a run writes does not count;
-    take it out there
+  - [UNIT_EXECSTART_OVERRIDDEN, /etc/o.conf, a, ExecStart, prometheus-node-exporter.service]

@@ -21,7 +21,5 @@ sentinels:
             - path: /etc/p.conf
               value: /usr/bin/redis-sentinel /etc/redis/sentinel.conf --port 5000
 errors:
-  - /etc/o.conf of b starts redis-server@x.service with --hz 20, which wins over the inventory; write hz in redis_config
-    and take it out there
-  - /etc/p.conf of a starts redis-sentinel.service with --port 5000, which wins over the inventory; write redis_sentinel_port
-    and take it out there
+  - [UNIT_OPTIONS_OVERRIDDEN, /etc/o.conf, b, redis-server@x.service, --hz 20, hz, redis_config]
+  - [UNIT_OPTIONS_OVERRIDDEN, /etc/p.conf, a, redis-sentinel.service, --port 5000, redis_sentinel_port]

@@ -72,18 +72,12 @@ redis:
             - path: /etc/o.conf
               value: /usr/bin/redis-server /etc/redis/redis.conf --user x on >geheim --sentinel auth-pass y geheim
 errors:
-  - /etc/systemd/system/redis-server.service.d/o.conf of a starts redis-server.service with --maxclients 100 --port
-    7000 --requirepass (hidden), which wins over the inventory; write maxclients in redis_config, redis_port, redis_password
-    and take it out there
-  - /etc/o.conf of b lets redis-server.service run /opt/redis, not /usr/bin/redis-server; take it out there
-  - /etc/o.conf of c lets redis-server.service read /etc/own, not /etc/redis/redis.conf, which the inventory makes;
-    take it out there
-  - /etc/o.conf of d gives redis-server.service a second ExecStart, with which systemd does not start it; take it
-    out there
-  - /etc/o.conf of e lets redis-server.service run as bob, and its files and its data belong to redis; take User out
-    there
-  - /etc/o.conf of g starts redis-server.service with --daemonize yes $MORE, which wins over the inventory; take it
-    out there
-  - >-
-    /etc/o.conf of i starts redis-server.service with --user (hidden) --sentinel (hidden), which wins over the inventory;
-    write user in redis_config, sentinel in redis_config and take it out there
+  - [UNIT_OPTIONS_OVERRIDDEN, /etc/systemd/system/redis-server.service.d/o.conf, a, redis-server.service,
+     --maxclients 100 --port 7000 --requirepass (hidden), maxclients, 'redis_config, redis_port, redis_password']
+  - [UNIT_PROGRAM_OVERRIDDEN, /etc/o.conf, redis-server.service, [b, /opt/redis, /usr/bin/redis-server]]
+  - [UNIT_CONFIG_FILE_OVERRIDDEN, /etc/o.conf, redis-server.service, [c, /etc/own, /etc/redis/redis.conf]]
+  - [UNIT_EXECSTART_DUPLICATE, /etc/o.conf, d, redis-server.service, ExecStart]
+  - [UNIT_USER_OVERRIDDEN, /etc/o.conf, redis-server.service, [e, bob, redis]]
+  - [UNIT_OPTIONS_OVERRIDDEN, /etc/o.conf, g, redis-server.service, --daemonize yes $MORE]
+  - [UNIT_OPTIONS_OVERRIDDEN, /etc/o.conf, i, redis-server.service, --user (hidden) --sentinel (hidden), user, 'redis_config, sentinel',
+     redis_config]

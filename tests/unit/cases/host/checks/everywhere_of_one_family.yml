@@ -5,12 +5,6 @@ redis:
   d: {says: {redis_bind: ['-::*']}, found: {listeners: [{address: '::1', process: {unit: x.service, program: /x}}]}}
   e: {says: {redis_bind: ['::*']}, found: {listeners: [{address: 10.0.0.1, process: {unit: x.service, program: /x}}]}}
 errors:
-  - >-
-    redis_port: port 6379 of b is served by x.service (/x); stop and disable it (systemctl disable --now x.service),
-    or write another redis_port
-  - >-
-    redis_port: port 6379 of c is served by x.service (/x); stop and disable it (systemctl disable --now x.service),
-    or write another redis_port
-  - >-
-    redis_port: port 6379 of d is served by x.service (/x); stop and disable it (systemctl disable --now x.service),
-    or write another redis_port
+  - [HOST_PORT_IN_USE, redis_port, 6379, b, x.service, /x, systemctl disable --now x.service]
+  - [HOST_PORT_IN_USE, redis_port, 6379, c, x.service, /x, systemctl disable --now x.service]
+  - [HOST_PORT_IN_USE, redis_port, 6379, d, x.service, /x, systemctl disable --now x.service]

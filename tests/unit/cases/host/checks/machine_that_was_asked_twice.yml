@@ -11,6 +11,4 @@ redis:
     says: {redis_mode: replication, redis_address: 10.0.0.2, redis_instance: c, redis_port: 6380}
     found: {own: [10.0.0.2], names: {a.net: {why: Name or service not known}}}
 errors:
-  - >-
-    redis_address: b cannot resolve a.net (Name or service not known); write redis_address: 10.0.0.1 for a, or make
-    the name known to b, in DNS or in /etc/hosts
+  - [HOST_NAME_UNRESOLVED, redis_address, 'redis_address: 10.0.0.1', /etc/hosts, [b, a.net, Name or service not known, a]]

@@ -4,6 +4,4 @@ watched:
     instance: true
     found: {lacks: [/etc/cistern/cistern-exporter.password]}
 errors:
-  - >-
-    a lacks /etc/cistern/cistern-exporter.password, which playbooks/redis.yml with this machine in the group monitoring
-    makes; run that first
+  - [HOST_PREREQUISITE_MISSING, a, /etc/cistern/cistern-exporter.password, playbooks/redis.yml]

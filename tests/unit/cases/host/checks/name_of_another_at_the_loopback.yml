@@ -6,4 +6,4 @@ redis:
     says: {redis_mode: replication, redis_address: b.net, redis_bind: [10.0.0.2]}
     found: {own: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1]}, b.net: {addresses: [10.0.0.2]}}}
 errors:
-  - 'redis_address: a resolves b.net, which is b, to its own 127.0.0.1 (/etc/hosts); take the line out of /etc/hosts'
+  - [HOST_PEER_NAME_LOOPBACK, redis_address, /etc/hosts, [a, b.net, b, 127.0.0.1]]

@@ -9,6 +9,4 @@ redis:
     says: {redis_mode: replication, redis_address: 10.0.0.3}
     found: {own: [10.0.0.3], names: {a.net: {addresses: [10.0.0.1]}}}
 errors:
-  - >-
-    redis_address: b resolves a.net to 10.0.0.2, which b has; write redis_address: 10.0.0.1 for a, or mend the name,
-    in DNS or in /etc/hosts
+  - [HOST_NAME_WRONG_MACHINE, redis_address, 'redis_address: 10.0.0.1', /etc/hosts, [b, a.net, 10.0.0.2, a]]

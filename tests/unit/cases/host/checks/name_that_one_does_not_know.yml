@@ -6,6 +6,4 @@ redis:
     says: {redis_mode: replication, redis_address: b.net, redis_bind: [10.0.0.2]}
     found: {own: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1]}, b.net: {addresses: [10.0.0.2]}}}
 errors:
-  - >-
-    redis_address: a cannot resolve b.net (Name or service not known); write redis_address: 10.0.0.2 for b, or make the name
-    known to a, in DNS or in /etc/hosts
+  - [HOST_NAME_UNRESOLVED, redis_address, 'redis_address: 10.0.0.2', /etc/hosts, [a, b.net, Name or service not known, b]]

@@ -6,6 +6,4 @@ redis:
     says: {redis_mode: replication, redis_address: 10.0.0.2}
     found: {own: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1]}}}
 errors:
-  - >-
-    redis_address: a cannot resolve a.net (Name or service not known); write redis_address: 10.0.0.1 for a, or make
-    the name known to a, in DNS or in /etc/hosts
+  - [HOST_NAME_UNRESOLVED, redis_address, 'redis_address: 10.0.0.1', /etc/hosts, [a, a.net, Name or service not known]]

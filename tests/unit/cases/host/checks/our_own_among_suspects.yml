@@ -2,6 +2,4 @@ redis:
   a: {found: {listeners: [{suspects: [else.service, redis-server.service]}]}}
   b: {found: {listeners: [{suspects: []}]}}
 errors:
-  - >-
-    redis_port: port 6379 of b is served by a process of redis that cannot be seen; stop it, or write another
-    redis_port
+  - [HOST_PORT_IN_USE, redis_port, 6379, b, redis]

@@ -7,6 +7,4 @@ redis:
     says: {redis_mode: sentinel, redis_address: b.example.net., redis_bind: [127.0.0.1, 10.0.0.2], redis_sentinel_bind: [127.0.0.1, 10.0.0.2]}
     found: {own: [10.0.0.2], names: {A.Example.NET: {addresses: [10.0.0.1]}, b.example.net.: {addresses: [10.0.0.2]}}}
 errors:
-  - >-
-    redis_address (hosts.yml:1): a resolves its own name a.example.net to 127.0.1.1 (/etc/hosts), where no other machine
-    reaches it; write redis_address: 10.0.0.1, or take the line out of /etc/hosts
+  - [HOST_OWN_NAME_LOOPBACK, redis_address, 'hosts.yml:1', a, a.example.net, 127.0.1.1, /etc/hosts, 'redis_address: 10.0.0.1']

@@ -7,6 +7,4 @@ redis:
     says: {redis_mode: sentinel, redis_address: 10.0.0.2, redis_sentinel_bind: [10.0.0.2]}
     found: {own: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1]}}}
 warnings:
-  - >-
-    redis_address: a resolves its own name a.net to 127.0.1.1, where no other machine reaches it; write redis_address:
-    10.0.0.1, or have its resolver say 10.0.0.1 too
+  - [HOST_OWN_NAME_LOOPBACK, redis_address, a, a.net, 127.0.1.1, 'redis_address: 10.0.0.1', 10.0.0.1]

@@ -15,12 +15,6 @@ redis:
       listeners: [{port: 6390, process: {pid: 8, unit: one.service, program: /one}}]
       servers: [{pid: 8, unit: one.service, program: /one, folder: /var/lib/redis}]
 errors:
-  - >-
-    redis_port: port 6379 of a is served by one.service (/one); stop and disable it (systemctl disable --now
-    one.service), or write another redis_port
-  - >-
-    redis_data_dir: /var/lib/redis of b is the folder of one.service (/one, data in /var/lib/redis); stop and disable
-    it (systemctl disable --now one.service) and move its data, or write another redis_data_dir
-  - >-
-    redis_data_dir: /var/lib/redis of c is the folder of one.service (/one, data in /var/lib/redis); stop and disable
-    it (systemctl disable --now one.service) and move its data, or write another redis_data_dir
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, one.service, /one, systemctl disable --now one.service]
+  - [HOST_DIRECTORY_IN_USE, redis_data_dir, /var/lib/redis, b, one.service, /one, systemctl disable --now one.service]
+  - [HOST_DIRECTORY_IN_USE, redis_data_dir, /var/lib/redis, c, one.service, /one, systemctl disable --now one.service]

@@ -1,3 +1,4 @@
 versions: ['6.0', '7.0', '8.0', null]
 config: {slave-priority: 10, replica-priority: 20}
-message: [replica-priority is the same directive as slave-priority]
+errors:
+  - [REDIS_DIRECTIVE_DUPLICATE, replica-priority, slave-priority]

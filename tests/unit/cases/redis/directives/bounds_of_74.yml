@@ -1,3 +1,4 @@
 versions: ['7.4', '8.0', valkey 8.0]
 config: {maxmemory-samples: 65}
-message: ['maxmemory-samples must be from 1 to 64, not 65']
+errors:
+  - [VAR_OUT_OF_RANGE, maxmemory-samples, [1, 64, 65]]

@@ -15,4 +15,4 @@ config:
   rename-command: ['FLUSHALL ""', 'KEYS keys-of-mine']
   oom-score-adj: false
   unixsocket: null
-message: []
+errors: []

@@ -1,4 +1,5 @@
 # Found by asking the servers: 8.0.2 gives up with "Can't register file event for IO thread notifications".
 versions: ['8.0']
 config: {io-threads: 82, maxclients: 1}
-message: [maxclients must be at least 182 with 82 io-threads]
+errors:
+  - [REDIS_MAXCLIENTS_TOO_LOW, maxclients, 182, 82, io-threads]

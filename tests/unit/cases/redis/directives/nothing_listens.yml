@@ -1,3 +1,4 @@
 versions: ['6.0', '8.0', null]
 config: {port: 0}
-message: ['port must not be 0 without tls-port or unixsocket: nothing would listen']
+errors:
+  - [REDIS_NO_LISTENER, port, 0, tls-port, unixsocket]

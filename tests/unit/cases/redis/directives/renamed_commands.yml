@@ -1,3 +1,4 @@
 versions: ['7.0', '8.0']
 config: {rename-command: [KEYS get]}
-message: ["rename-command renames 'KEYS' to a name that is taken"]
+errors:
+  - [REDIS_RENAME_NAME_TAKEN, rename-command, KEYS]

@@ -1,3 +1,4 @@
 versions: ['6.0', '8.0']
 config: {rename-command: [KEYS a, KEYS b]}
-message: ["rename-command renames 'KEYS', which is not a command of Redis"]
+errors:
+  - [REDIS_RENAME_UNKNOWN_COMMAND, rename-command, KEYS]

@@ -1,3 +1,6 @@
 versions: ['6.0', '8.0', null]
 config: {tls-port: 6380}
-message: [tls-port needs tls-cert-file, tls-port needs tls-key-file, tls-port needs tls-ca-cert-file or tls-ca-cert-dir]
+errors:
+  - [TLS_DIRECTIVE_MISSING, tls-port, tls-cert-file]
+  - [TLS_DIRECTIVE_MISSING, tls-port, tls-key-file]
+  - [TLS_DIRECTIVE_MISSING, tls-port, tls-ca-cert-file, tls-ca-cert-dir]

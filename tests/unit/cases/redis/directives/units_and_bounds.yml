@@ -10,14 +10,14 @@ config:
   timeout: '010'
   unixsocketperm: '888'
   maxmemory-samples: -1
-message:
-  - maxmemory must be a size such as 256mb, not 'lots'
-  - proto-max-bulk-len must be from 1048576 to 9223372036854775807 bytes, not '1kb'
-  - repl-backlog-size must be a size such as 256mb, not '1t'
-  - maxmemory-clients must be from 0% to 100%, not '120%'
-  - hz must be from 1 to 500, not 1000
-  - port must be from 0 to 65535, not 70000
-  - databases must be from 1 to 65536, not 0
-  - timeout must be a whole number, not '010'
-  - unixsocketperm must be a file mode such as 770, not '888'
-  - maxmemory-samples must be from 1 to 2147483647, not -1
+errors:
+  - [VAR_OUT_OF_RANGE, databases, [1, 65536, 0]]
+  - [VAR_OUT_OF_RANGE, hz, [1, 500, 1000]]
+  - [VAR_INVALID_SIZE, maxmemory, 256mb, lots]
+  - [VAR_OUT_OF_RANGE, maxmemory-clients, [0%, 100%, 120%]]
+  - [VAR_OUT_OF_RANGE, maxmemory-samples, [1, 2147483647, -1]]
+  - [VAR_OUT_OF_RANGE, port, [0, 65535, 70000]]
+  - [VAR_OUT_OF_RANGE, proto-max-bulk-len, [1048576, 9223372036854775807, 1kb]]
+  - [VAR_INVALID_SIZE, repl-backlog-size, 256mb, 1t]
+  - [VAR_WRONG_TYPE, timeout, '010']
+  - [VAR_INVALID_FORMAT, unixsocketperm, 770, 888]

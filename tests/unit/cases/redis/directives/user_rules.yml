@@ -1,3 +1,4 @@
 versions: ['7.0', '8.0']
 config: {user: app on +nosuch}
-message: ["user of 'app' names 'nosuch', which is not a command of Redis"]
+errors:
+  - [ACL_COMMAND_UNKNOWN, user, app, nosuch]

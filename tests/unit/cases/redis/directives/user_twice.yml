@@ -1,3 +1,4 @@
 versions: ['6.0', '7.0', '8.0', null]
 config: {user: [app on, app off]}
-message: ["user names 'app' twice"]
+errors:
+  - [ACL_USER_DUPLICATE, user, app]

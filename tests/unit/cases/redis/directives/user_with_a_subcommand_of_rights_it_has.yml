@@ -1,3 +1,4 @@
 versions: ['6.0']
 config: {user: app on +config +config|get}
-message: ["user of 'app' has '+config|get': before Redis 7.0 a subcommand is only added, to no rights"]
+errors:
+  - [ACL_SUBCOMMAND_UNSUPPORTED, user, app, "'+config|get'", '7.0']

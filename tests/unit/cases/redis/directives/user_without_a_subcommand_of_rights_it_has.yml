@@ -1,3 +1,3 @@
 versions: ['7.0']
 config: {user: app on +config -config|get}
-message: []
+errors: []

@@ -1,5 +1,5 @@
 versions: ['6.0.16']
 config: {hash-max-listpack-value: 64, hash-max-ziplist-entries: 64, user: app on +@all +config|get}
-message:
-  - hash-max-listpack-value needs Redis 7.0 or later, the host has 6.0; there it is hash-max-ziplist-value
-  - "user of 'app' has '+config|get': before Redis 7.0 a subcommand is only added, to no rights"
+errors:
+  - [REDIS_DIRECTIVE_TOO_NEW, hash-max-listpack-value, hash-max-ziplist-value, ['7.0', '6.0']]
+  - [ACL_SUBCOMMAND_UNSUPPORTED, user, app, "'+config|get'", '7.0']

@@ -4,5 +4,5 @@ hosts:
   b: {machine: 10.0.0.2, says: {redis_address: '::'}}
   c: {machine: 10.0.0.3}
 errors:
-  - 'deployment cache: a is at 0.0.0.0, which the others cannot reach; write its redis_address'
-  - 'deployment cache: b is at ::, which the others cannot reach; write its redis_address'
+  - [REDIS_ADDRESS_LOOPBACK, cache, a, 0.0.0.0, redis_address]
+  - [REDIS_ADDRESS_LOOPBACK, cache, b, redis_address]

@@ -3,8 +3,8 @@ hosts:
     origins: [redis_port]
     says: {redis_password: short, redis_port: 70000, redis_confg: {}, redis_config: {maxmemroy: 1gb, timeout: -1}}
 errors:
-  - 'redis_confg: there is no such variable; did you mean redis_config? [a]'
-  - 'redis_password: has 5 characters; write at least 16 [a]'
-  - 'redis_port (hosts.yml:1): must be from 1 to 65535, not 70000 [a]'
-  - 'maxmemroy in redis_config: is not a Redis directive; did you mean maxmemory? [a]'
-  - 'timeout in redis_config: must be from 0 to 2147483647, not -1 [a]'
+  - [VAR_UNKNOWN, redis_confg, redis_config, '[a]']
+  - [VAR_PASSWORD_TOO_SHORT, redis_password, 5, 16, '[a]']
+  - [VAR_OUT_OF_RANGE, redis_port, 'hosts.yml:1', [1, 65535, 70000], '[a]']
+  - [REDIS_DIRECTIVE_UNKNOWN, maxmemroy, redis_config, maxmemory, '[a]']
+  - [VAR_OUT_OF_RANGE, timeout, redis_config, [0, 2147483647, -1], '[a]']

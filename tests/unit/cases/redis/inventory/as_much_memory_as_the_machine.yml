@@ -1,2 +1,3 @@
 hosts: {a: {machine: m, says: {redis_host_config: {maxmemory: 4gb}}, facts: {}}}
-errors: ['maxmemory: 4096 MiB is more than m has (4096 MiB); write less [a]']
+errors:
+  - [REDIS_MAXMEMORY_EXCEEDS_RAM, maxmemory, [4096 MiB, m], '[a]']

@@ -48,17 +48,15 @@ hosts:
         ssh_key: geheim-key
         known_hosts: vault ssh-ed25519 AAAA
 errors:
-  - >-
-    redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not
-    'sftp:backup@vault/srv/a' [a]
-  - >-
-    redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not
-    'sftp:backup@[2001:db8::1]:/srv/b' [b]
-  - "redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not 'sftp:vault:/srv/c' [c]"
-  - "redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not 'sftp://vault:2222' [d]"
-  - >-
-    redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not 'sftp:backup@vault:'
-    [e]
-  - >-
-    redis_backup: repository: must be sftp:user@host:/path or sftp://user@host:port//path, not 'sftp://vault//srv/f'
-    [f]
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path',
+     'sftp:backup@vault/srv/a', '[a]']
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path',
+     'sftp:backup@[2001:db8::1]:/srv/b', '[b]']
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path', 'sftp:vault:/srv/c',
+     '[c]']
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path', 'sftp://vault:2222',
+     '[d]']
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path', 'sftp:backup@vault:',
+     '[e]']
+  - [BACKUP_SFTP_ADDRESS_INVALID, redis_backup, 'sftp:user@host:/path', 'sftp://user@host:port//path', 'sftp://vault//srv/f',
+     '[f]']

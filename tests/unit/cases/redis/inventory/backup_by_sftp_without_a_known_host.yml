@@ -6,4 +6,4 @@ hosts:
         ssh_key: geheim-key
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: known_hosts: is missing, which sftp: needs: nobody types a password or confirms a host at night [a]"
+  - [VAR_MISSING_KEY, redis_backup, known_hosts, '[a]']

@@ -5,5 +5,5 @@ hosts:
         repository: sftp:backup@vault:/srv/cache
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: ssh_key: is missing, which sftp: needs: nobody types a password or confirms a host at night [a]"
-  - "redis_backup: known_hosts: is missing, which sftp: needs: nobody types a password or confirms a host at night [a]"
+  - [VAR_MISSING_KEY, redis_backup, ssh_key, '[a]']
+  - [VAR_MISSING_KEY, redis_backup, known_hosts, '[a]']

@@ -5,6 +5,4 @@ hosts:
         repository: /homes/backup
         password: geheim-geheim-geheim
 warnings:
-  - >-
-    deployment cache: /homes/backup is on the machines themselves, unless it is a mount from elsewhere: what takes a
-    machine takes its backups along [a]
+  - [BACKUP_REPOSITORY_LOCAL, cache, /homes/backup, '[a]']

@@ -5,8 +5,6 @@ hosts:
         repository: /srv/../var/tmp/
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: repository: its programs do not see /var/tmp; write a folder elsewhere, such as /srv/backup [a]"
+  - [BACKUP_PATH_OUTSIDE_SANDBOX, redis_backup, /var/tmp, /srv/backup, '[a]']
 warnings:
-  - >-
-    deployment cache: /srv/../var/tmp/ is on the machines themselves, unless it is a mount from elsewhere: what
-    takes a machine takes its backups along [a]
+  - [BACKUP_REPOSITORY_LOCAL, cache, /srv/../var/tmp/, '[a]']

@@ -5,8 +5,6 @@ hosts:
         repository: /srv/100%/cache
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: repository: has a blank, a quote, a backslash or a %, which a unit of systemd reads otherwise [a]"
+  - [BACKUP_PATH_INVALID_CHARACTER, redis_backup, '[a]']
 warnings:
-  - >-
-    deployment cache: /srv/100%/cache is on the machines themselves, unless it is a mount from elsewhere: what takes
-    a machine takes its backups along [a]
+  - [BACKUP_REPOSITORY_LOCAL, cache, /srv/100%/cache, '[a]']

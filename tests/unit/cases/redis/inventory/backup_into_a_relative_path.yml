@@ -5,6 +5,5 @@ hosts:
         repository: backup/cache
         password: geheim-geheim-geheim
 errors:
-  - >-
-    redis_backup: repository: must be an absolute path or begin with sftp:, rest:http://, rest:https://, s3:,
-    swift:, b2:, azure:, gs:, rclone:, not 'backup/cache' [a]
+  - [BACKUP_REPOSITORY_UNSUPPORTED, redis_backup, 'sftp:, rest:http://, rest:https://, s3:, swift:, b2:, azure:, gs:, rclone',
+     backup/cache, '[a]']

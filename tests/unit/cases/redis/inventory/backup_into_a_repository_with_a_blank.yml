@@ -5,4 +5,4 @@ hosts:
         repository: s3:https://s3.example.net/cistern cache
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: repository: has a blank or a quote [a]"
+  - [BACKUP_PATH_INVALID_CHARACTER, redis_backup, '[a]']

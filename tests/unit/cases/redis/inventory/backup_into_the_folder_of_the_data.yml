@@ -6,13 +6,8 @@ hosts:
       redis_data_dir: /srv/redis/
       redis_backup: {repository: /srv/./redis, password: geheim-geheim-geheim}
 errors:
-  - >-
-    redis_backup: repository: /var/lib/redis/backup lies in /var/lib/redis, the folder of the data that it is to outlive [a]
-  - 'redis_backup: repository: /srv/./redis lies in /srv/redis/, the folder of the data that it is to outlive [b]'
+  - [BACKUP_PATH_IN_DATA_DIR, redis_backup, /var/lib/redis/backup, /var/lib/redis, '[a]']
+  - [BACKUP_PATH_IN_DATA_DIR, redis_backup, /srv/./redis, /srv/redis/, '[b]']
 warnings:
-  - >-
-    deployment cache: /var/lib/redis/backup is on the machines themselves, unless it is a mount from elsewhere: what takes a
-    machine takes its backups along [a]
-  - >-
-    deployment sessions: /srv/./redis is on the machines themselves, unless it is a mount from elsewhere: what takes a
-    machine takes its backups along [b]
+  - [BACKUP_REPOSITORY_LOCAL, cache, /var/lib/redis/backup, '[a]']
+  - [BACKUP_REPOSITORY_LOCAL, sessions, /srv/./redis, '[b]']

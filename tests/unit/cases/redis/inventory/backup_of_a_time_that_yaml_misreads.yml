@@ -6,4 +6,4 @@ hosts:
         password: geheim-geheim-geheim
         schedule: 22:30
 errors:
-  - "redis_backup: schedule: must be text (in quotes) [a]"
+  - [VAR_WRONG_TYPE, redis_backup, schedule, '[a]']

@@ -18,6 +18,6 @@ hosts:
         repository: gs:cistern:/
         password: geheim-geheim-geheim
 errors:
-  - "deployments cache and sessions: have one repository, gs:cistern:/; give each its own [a, b]"
-  - "deployments cache and third: have one repository, gs:cistern:/; give each its own [a, c]"
-  - "deployments sessions and third: have one repository, gs:cistern:/; give each its own [b, c]"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, 'gs:cistern:/', '[a, b]']
+  - [BACKUP_REPOSITORY_SHARED, cache, third, 'gs:cistern:/', '[a, c]']
+  - [BACKUP_REPOSITORY_SHARED, sessions, third, 'gs:cistern:/', '[b, c]']

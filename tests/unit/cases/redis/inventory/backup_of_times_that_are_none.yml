@@ -84,23 +84,15 @@ hosts:
         password: geheim-geheim-geheim
         verify: 'weekly '
 errors:
-  - >-
-    redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'every hour'
-    [h0]
-  - "redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'houly' [h1]"
-  - >-
-    redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'Monkey
-    04:00' [h2]
-  - >-
-    redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not '25 minutes'
-    [h3]
-  - "redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'Mon 03' [h4]"
-  - "redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not '@hourly' [h5]"
-  - >-
-    redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'hourly;
-    daily' [h6]
-  - "redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not '' [h7]"
-  - "redis_backup: schedule: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not ' ' [h8]"
-  - "redis_backup: verify: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'weakly' [h9]"
-  - "redis_backup: verify: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not ' ' [h10]"
-  - "redis_backup: verify: must be OnCalendar of systemd, such as hourly, daily or '*-*-* 03:15', not 'weekly ' [h11]"
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'every hour'", '[h0]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", houly, '[h1]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'Monkey 04:00'", '[h2]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'25 minutes'", '[h3]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'Mon 03'", '[h4]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'@hourly'", '[h5]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "'hourly", "daily'", '[h6]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", "''", '[h7]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, schedule, "'*-*-* 03:15'", '[h8]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, verify, "'*-*-* 03:15'", weakly, '[h9]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, verify, "'*-*-* 03:15'", '[h10]']
+  - [VAR_INVALID_SCHEDULE, redis_backup, verify, "'*-*-* 03:15'", "'weekly '", '[h11]']

@@ -12,4 +12,4 @@ hosts:
         repository: rest:https://sessions:geheim-2@vault/all
         password: geheim-geheim-geheim
 errors:
-  - "deployments cache and sessions: have one repository, rest:https://vault/all; give each its own"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, 'rest:https://vault/all']

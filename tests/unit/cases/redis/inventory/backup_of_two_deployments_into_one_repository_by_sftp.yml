@@ -16,4 +16,4 @@ hosts:
         ssh_key: geheim-key
         known_hosts: vault ssh-ed25519 AAAA
 errors:
-  - "deployments cache and sessions: have one repository, sftp://vault:22//srv/all/; give each its own"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, 'sftp://vault:22//srv/all/']

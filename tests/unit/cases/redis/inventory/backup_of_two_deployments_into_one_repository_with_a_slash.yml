@@ -12,4 +12,4 @@ hosts:
         repository: s3:https://s3.example.net/cistern
         password: geheim-geheim-geheim
 errors:
-  - "deployments cache and sessions: have one repository, s3:https://s3.example.net/cistern; give each its own"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, 's3:https://s3.example.net/cistern']

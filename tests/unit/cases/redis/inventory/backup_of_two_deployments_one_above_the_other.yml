@@ -12,11 +12,7 @@ hosts:
         repository: /srv/backup/
         password: geheim-geheim-geheim
 errors:
-  - "deployments cache and sessions: have one repository, /srv/backup/; give each its own"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, /srv/backup/]
 warnings:
-  - >-
-    deployment cache: /srv/backup/cache is on the machines themselves, unless it is a mount from elsewhere: what
-    takes a machine takes its backups along [a]
-  - >-
-    deployment sessions: /srv/backup/ is on the machines themselves, unless it is a mount from elsewhere: what takes
-    a machine takes its backups along [b]
+  - [BACKUP_REPOSITORY_LOCAL, cache, /srv/backup/cache, '[a]']
+  - [BACKUP_REPOSITORY_LOCAL, sessions, /srv/backup/, '[b]']

@@ -18,4 +18,4 @@ hosts:
         repository: rest:https://vault/all2
         password: geheim-geheim-geheim
 errors:
-  - "deployments cache and sessions: have one repository, rest:https://vault/all/sessions; give each its own [a, b]"
+  - [BACKUP_REPOSITORY_SHARED, cache, sessions, 'rest:https://vault/all/sessions', '[a, b]']

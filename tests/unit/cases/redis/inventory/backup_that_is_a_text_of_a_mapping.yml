@@ -1,2 +1,3 @@
 hosts: {a: {says: {redis_backup: '{"password": "geheim-geheim-geheim"}'}}}
-errors: ['redis_backup: must be a mapping [a]']
+errors:
+  - [VAR_WRONG_TYPE, redis_backup, '[a]']

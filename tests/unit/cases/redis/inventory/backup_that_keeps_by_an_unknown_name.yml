@@ -6,4 +6,4 @@ hosts:
         password: geheim-geheim-geheim
         keep: {dayly: 7}
 errors:
-  - "redis_backup: keep: has no key 'dayly'; did you mean daily? [a]"
+  - [VAR_UNKNOWN_KEY, redis_backup, keep, dayly, daily, '[a]']

@@ -6,5 +6,5 @@ hosts:
         password: geheim-geheim-geheim
         keep: {hourly: -1, daily: '-2', weekly: 4}
 errors:
-  - "redis_backup: keep: hourly is -1; write how many are kept [a]"
-  - "redis_backup: keep: daily is -2; write how many are kept [a]"
+  - [VAR_OUT_OF_RANGE, redis_backup, hourly, -1, '[a]']
+  - [VAR_OUT_OF_RANGE, redis_backup, daily, -2, '[a]']

@@ -6,4 +6,4 @@ hosts:
         password: geheim-geheim-geheim
         keep: {hourly: 0, daily: '0'}
 errors:
-  - "redis_backup: keep: keeps none; write at least one, such as {daily: 7} [a]"
+  - [BACKUP_RETENTION_EMPTY, redis_backup, '[a]']

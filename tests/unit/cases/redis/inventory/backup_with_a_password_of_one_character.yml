@@ -5,4 +5,4 @@ hosts:
         repository: s3:https://s3.example.net/cistern/cache
         password: x
 errors:
-  - "redis_backup: password has 1 characters; write at least 16 [a]"
+  - [VAR_PASSWORD_TOO_SHORT, redis_backup, password, 1, 16, '[a]']

@@ -5,4 +5,4 @@ hosts:
         repository: s3:https://s3.example.net/cistern/cache
         password: geheim-geheim-1
 errors:
-  - "redis_backup: password has 15 characters; write at least 16 [a]"
+  - [VAR_PASSWORD_TOO_SHORT, redis_backup, password, 15, 16, '[a]']

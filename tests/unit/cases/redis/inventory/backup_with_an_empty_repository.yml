@@ -5,4 +5,4 @@ hosts:
         repository: ''
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: has no repository [a]"
+  - [VAR_MISSING_KEY, redis_backup, repository, '[a]']

@@ -6,6 +6,6 @@ hosts:
         password: geheim-geheim-geheim
         environment: {AWS KEY: geheim-1, 2X: geheim-2, A-B: geheim-3}
 errors:
-  - "redis_backup: environment: 'AWS KEY' is no name of a variable [a]"
-  - "redis_backup: environment: '2X' is no name of a variable [a]"
-  - "redis_backup: environment: 'A-B' is no name of a variable [a]"
+  - [BACKUP_ENVIRONMENT_NAME_INVALID, redis_backup, "'AWS KEY'", '[a]']
+  - [BACKUP_ENVIRONMENT_NAME_INVALID, redis_backup, 2X, '[a]']
+  - [BACKUP_ENVIRONMENT_NAME_INVALID, redis_backup, A-B, '[a]']

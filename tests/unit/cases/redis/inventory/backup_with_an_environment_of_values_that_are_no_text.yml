@@ -6,5 +6,5 @@ hosts:
         password: geheim-geheim-geheim
         environment: {AWS_ACCESS_KEY_ID: 1234567, B2_KEY: true}
 errors:
-  - "redis_backup: environment: AWS_ACCESS_KEY_ID must be text (in quotes) [a]"
-  - "redis_backup: environment: B2_KEY must be text (in quotes) [a]"
+  - [VAR_WRONG_TYPE, redis_backup, AWS_ACCESS_KEY_ID, '[a]']
+  - [VAR_WRONG_TYPE, redis_backup, environment, B2_KEY, '[a]']

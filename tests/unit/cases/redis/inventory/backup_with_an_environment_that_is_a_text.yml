@@ -6,4 +6,4 @@ hosts:
         password: geheim-geheim-geheim
         environment: geheim=geheim
 errors:
-  - "redis_backup: environment: must be a mapping [a]"
+  - [VAR_WRONG_TYPE, redis_backup, environment, '[a]']

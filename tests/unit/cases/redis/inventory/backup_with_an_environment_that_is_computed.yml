@@ -12,8 +12,8 @@ hosts:
           RESTIC_PASSWORD_COMMAND: geheim-5
           RESTIC_PASSWORDS: geheim-6
 errors:
-  - "redis_backup: environment: RESTIC_REPOSITORY is computed; write repository and password [a]"
-  - "redis_backup: environment: RESTIC_REPOSITORY_FILE is computed; write repository and password [a]"
-  - "redis_backup: environment: RESTIC_PASSWORD is computed; write repository and password [a]"
-  - "redis_backup: environment: RESTIC_PASSWORD_FILE is computed; write repository and password [a]"
-  - "redis_backup: environment: RESTIC_PASSWORD_COMMAND is computed; write repository and password [a]"
+  - [BACKUP_ENVIRONMENT_RESERVED, redis_backup, RESTIC_REPOSITORY, '[a]']
+  - [BACKUP_ENVIRONMENT_RESERVED, redis_backup, RESTIC_REPOSITORY_FILE, '[a]']
+  - [BACKUP_ENVIRONMENT_RESERVED, redis_backup, RESTIC_PASSWORD, '[a]']
+  - [BACKUP_ENVIRONMENT_RESERVED, redis_backup, RESTIC_PASSWORD_FILE, '[a]']
+  - [BACKUP_ENVIRONMENT_RESERVED, redis_backup, RESTIC_PASSWORD_COMMAND, '[a]']

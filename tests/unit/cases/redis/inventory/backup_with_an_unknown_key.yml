@@ -6,4 +6,4 @@ hosts:
         password: geheim-geheim-geheim
         retention: 7
 errors:
-  - "redis_backup: has no key 'retention' [a]"
+  - [VAR_UNKNOWN_KEY, redis_backup, retention, '[a]']

@@ -5,4 +5,4 @@ hosts:
       redis_backup:
         repository: s3:https://s3.example.net/cistern/cache
 errors:
-  - "redis_backup (hosts.yml:1): has no password [a]"
+  - [VAR_MISSING_KEY, redis_backup, 'hosts.yml:1', password, '[a]']

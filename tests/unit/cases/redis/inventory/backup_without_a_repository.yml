@@ -4,4 +4,4 @@ hosts:
       redis_backup:
         password: geheim-geheim-geheim
 errors:
-  - "redis_backup: has no repository [a]"
+  - [VAR_MISSING_KEY, redis_backup, repository, '[a]']

@@ -13,11 +13,9 @@ hosts:
   d: {says: {redis_deployment: d, redis_tls_clients: both, redis_users: [{name: cart, rules: +get}]}}
   e: {says: {redis_deployment: e, redis_tls: 'off', redis_users: [{name: cart, rules: +get}]}}
 errors:
-  - >-
-    redis_users: 'an-application-with-a-name-that-is-longer-than-a-certificate-can-have' is known by its certificate, whose name has 64
-    characters at most; write a shorter one [f]
-  - "redis_users: 'cart' has a password of 9 characters; write at least 16 [b]"
-  - 'redis_tls_clients: certificates are logins from Redis 8.6 on, and the server is 7.0.15; write both [b]'
-  - "redis_users: 'cart' has no password; write one into the vault, or state: absent [d, e]"
+  - [ACL_USER_NAME_TOO_LONG, redis_users, an-application-with-a-name-that-is-longer-than-a-certificate-can-have, 64, '[f]']
+  - [VAR_PASSWORD_TOO_SHORT, redis_users, cart, 9, 16, '[b]']
+  - [TLS_CERT_LOGIN_UNSUPPORTED, redis_tls_clients, '8.6', 7.0.15, '[b]']
+  - [ACL_PASSWORD_MISSING, redis_users, cart, '[d, e]']
 warnings:
-  - 'redis_tls_clients: no client is asked for a certificate while redis_tls is off; write redis_tls: required, or leave this out [e]'
+  - [TLS_CLIENT_AUTH_INACTIVE, redis_tls_clients, redis_tls, 'redis_tls: required', '[e]']

@@ -18,6 +18,6 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380, redis_zone: y}
-warnings: ['deployment cache: a replica would stand in the zone of its primary (b2 of a1), whose loss would be that of 33
-    % of the keys; put hosts into more zones (redis_zone)', 'deployment cache: its bus has no password, so whoever reaches
-    port 16379 or 16380 of a node can join and take slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+warnings:
+  - [CLUSTER_REPLICA_SAME_ZONE, cache, redis_zone, [b2, a1, 33 %]]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

@@ -12,5 +12,5 @@ hosts:
   a2:
     machine: 10.0.0.1
     says: {redis_address: 10.0.0.1, redis_instance: second, redis_port: 6380}
-errors: ['deployment cache: redis_cluster_replicas: 4 instances with 1 replica of each primary make 2 primaries, which cannot
-    agree on a failover; have 6 instances or more, or write fewer replicas']
+errors:
+  - [CLUSTER_TOO_FEW_PRIMARIES, cache, redis_cluster_replicas, [4, 1, 2, 6]]

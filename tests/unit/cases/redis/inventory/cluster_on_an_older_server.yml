@@ -7,8 +7,8 @@ hosts:
     machine: 10.0.0.3
     facts: {offered: '5:7.0.15-1~deb12u1'}
     says: {redis_address: 10.0.0.3, redis_host_config: {cluster-ping-interval: 500}}
-errors: ['cluster-ping-interval in redis_host_config: needs Redis 7.2 or later, the host has 7.0 [c]']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 of a node can join and take slots;
-    write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md', 'deployment cache:
-    redis_cluster_replicas: with 0, the loss
-    of one of its 3 machines is that of about 1/3 of the keys']
+errors:
+  - [REDIS_DIRECTIVE_TOO_NEW, cluster-ping-interval, redis_host_config, ['7.2', '7.0'], '[c]']
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'firewall_enabled: true', docs/firewall.md]
+  - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]

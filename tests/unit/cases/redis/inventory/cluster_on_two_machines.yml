@@ -18,7 +18,7 @@ hosts:
   b3:
     machine: 10.0.0.2
     says: {redis_address: 10.0.0.2, redis_instance: third, redis_port: 6381}
-errors: ['deployment cache: its 3 primaries stand on 2 machines, and without 10.0.0.1 nobody could fail over; spread its
-    hosts over 3 machines at least']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 or 16381 of a node can join
-    and take slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [CLUSTER_TOO_FEW_MACHINES, cache, [3, 2, 10.0.0.1]]
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 16381, 'firewall_enabled: true', docs/firewall.md]

@@ -21,7 +21,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['deployment cache: min-replicas-to-write in redis_group_config: 2 is more than 1 replica of each primary (redis_cluster_replicas):
-    no write would ever be taken']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 of a node can join and take
-    slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [REDIS_MIN_REPLICAS_UNSATISFIABLE, cache, min-replicas-to-write, redis_group_config, redis_cluster_replicas, [2, 1]]
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

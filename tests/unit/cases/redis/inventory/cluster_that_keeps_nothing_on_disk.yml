@@ -22,10 +22,5 @@ hosts:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
 warnings:
-  - >-
-    deployment cache: keeps nothing on disk (no save, no appendonly): a primary that starts again within
-    cluster-node-timeout comes back
-    empty, and its replicas copy that; keep a save point
-  - >-
-    deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 of a node can join and take slots;
-    write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md
+  - [REDIS_PERSISTENCE_DISABLED, cache, appendonly, cluster-node-timeout]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

@@ -18,7 +18,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['deployment cache: redis_replace: z9 is no other host of its group; write the host that a1 takes the place of,
-    or take the line out when that is done']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 of a node can join and take
-    slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [CLUSTER_REPLACED_HOST_UNKNOWN, cache, redis_replace, z9, a1]
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

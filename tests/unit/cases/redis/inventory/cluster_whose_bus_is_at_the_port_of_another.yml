@@ -18,7 +18,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['redis_port: port 16379 is taken by cluster-port of a1 already, on the same machine (10.0.0.1); give each its own
-    [a1, a2]']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 or 26379 of a node can join
-    and take slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [REDIS_PORT_DUPLICATE, redis_port, cluster-port, [16379, a1, 10.0.0.1], '[a1, a2]']
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 26379, 'firewall_enabled: true', docs/firewall.md]

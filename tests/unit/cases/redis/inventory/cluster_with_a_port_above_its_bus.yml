@@ -18,7 +18,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['deployment cache: redis_port: the bus of a1 would have the port 70000, 10000 more than its own; write at most
-    55535, or cluster-port (Redis 7.0)']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 or 70000 of a node can join
-    and take slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [CLUSTER_BUS_PORT_INVALID, cache, redis_port, a1, '70000, 10000', 55535, cluster-port, '7.0']
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 70000, 'firewall_enabled: true', docs/firewall.md]

@@ -21,7 +21,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['deployment cache: databases in redis_config: a cluster has database 0 alone; leave databases out, and give applications
-    prefixes, or deployments of their own']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 of a node can join and take
-    slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [CLUSTER_MULTIPLE_DATABASES, cache, databases, redis_config, 0]
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

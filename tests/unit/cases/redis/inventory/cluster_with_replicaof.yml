@@ -21,6 +21,7 @@ hosts:
   c2:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-errors: ['replicaof in redis_config: is computed; leave it out, the servers know who is primary']
-warnings: ['deployment cache: its bus has no password, so whoever reaches port 16379 or 16380 of a node can join and take
-    slots; write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md']
+errors:
+  - [REDIS_DIRECTIVE_MANAGED, replicaof, redis_config]
+warnings:
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'firewall_enabled: true', docs/firewall.md]

@@ -1,2 +1,3 @@
 hosts: {a: {says: {redis_password: ''}}}
-errors: ['redis_password: has 0 characters; write at least 16 [a]']
+errors:
+  - [VAR_PASSWORD_TOO_SHORT, redis_password, 0, 16, '[a]']

@@ -4,6 +4,6 @@ hosts:
   c: {says: {redis_ca_dir: ''}}
   d: {says: {redis_ca_dir: /srv/pki}}
 errors:
-  - 'redis_ca_dir: must be a path from the root, such as "{{ inventory_dir }}/pki", not ''pki/cache'' [a]'
-  - 'redis_ca_dir: must be a path from the root, such as "{{ inventory_dir }}/pki", not ''~/pki'' [b]'
-  - 'redis_ca_dir: must be a path from the root, such as "{{ inventory_dir }}/pki", not '''' [c]'
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', pki/cache, '[a]']
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', "'~/pki'", '[b]']
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', "''", '[c]']

@@ -1,4 +1,4 @@
 hosts: {a: {says: {redis_data_dir: /home/redis, redis_log_file: log}}}
 errors:
-  - 'redis_data_dir: the unit hides /home from the server; write a folder elsewhere, such as /srv/redis [a]'
-  - "redis_log_file: must start with /, not 'log' [a]"
+  - [REDIS_PATH_OUTSIDE_SANDBOX, redis_data_dir, /home, /srv/redis, '[a]']
+  - [VAR_PATH_NOT_ABSOLUTE, redis_log_file, log, '[a]']

@@ -4,5 +4,5 @@ hosts:
   b: {machine: b.example.com, says: {redis_bind: [10.0.0.2]}}
   c: {machine: c.example.com, says: {redis_sentinel_bind: [10.0.0.3]}}
 errors:
-  - 'deployment cache: c is at the name c.example.com; write redis_bind, the addresses to listen on'
-  - 'deployment cache: b is at the name b.example.com; write redis_sentinel_bind, the addresses to listen on'
+  - [REDIS_BIND_REQUIRED, cache, c, c.example.com, redis_bind]
+  - [SENTINEL_BIND_REQUIRED, cache, b, b.example.com, redis_sentinel_bind]

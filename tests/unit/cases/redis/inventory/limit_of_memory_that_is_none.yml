@@ -3,7 +3,5 @@ hosts:
   a: {machine: 10.0.0.1, says: {redis_host_config: {maxmemory: much}}}
   b: {machine: 10.0.0.2}
 errors:
-  - "maxmemory in redis_host_config: must be a size such as 256mb, not 'much' [a]"
-  - >-
-    deployment cache: maxmemory of b is 256 MiB, and a may hold without limit: as its replica, b could not; write the same
-    for both
+  - [VAR_INVALID_SIZE, maxmemory, redis_host_config, 256mb, much, '[a]']
+  - [REDIS_MAXMEMORY_MISMATCH, cache, maxmemory, [b, 256 MiB, a]]

@@ -4,6 +4,4 @@ hosts:
   b: {machine: 10.0.0.2}
   c: {machine: 10.0.0.3, says: {redis_sentinel_bind: [10.0.0.99], redis_port: 26379, redis_bind: [10.0.0.3]}}
 errors:
-  - >-
-    redis_log_file: path /var/log/redis/redis-sentinel.log is taken by redis_sentinel_log_file of a already, on the same
-    machine (10.0.0.1); give each its own [a]
+  - [REDIS_PATH_DUPLICATE, redis_log_file, redis_sentinel_log_file, [/var/log/redis/redis-sentinel.log, a, 10.0.0.1], '[a]']

@@ -1,2 +1,3 @@
 hosts: {a: {machine: m, says: {redis_host_config: {maxmemory: 0}}, facts: {}}}
-warnings: ['maxmemory: 0 sets no limit, the server may take all memory of m; write one [a]']
+warnings:
+  - [REDIS_MAXMEMORY_UNLIMITED, maxmemory, 0, m, '[a]']

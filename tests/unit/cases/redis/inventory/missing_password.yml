@@ -1,2 +1,3 @@
 hosts: {a: {says: {redis_password: absent}}}
-errors: ['redis_password: is missing; write it into group_vars/<deployment> [a]']
+errors:
+  - [VAR_MISSING, redis_password, group_vars/<deployment>, '[a]']

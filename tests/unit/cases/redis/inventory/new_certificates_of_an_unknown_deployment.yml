@@ -3,4 +3,4 @@ hosts:
   a: {machine: 10.0.0.1, says: {redis_tls: both}}
   b: {machine: 10.0.0.2, says: {redis_deployment: plain}}
 errors:
-  - 'redis_rotate_certificates: no deployment with TLS is called chache; write one of cache'
+  - [TLS_ROTATION_TARGET_UNKNOWN, redis_rotate_certificates, chache, cache]

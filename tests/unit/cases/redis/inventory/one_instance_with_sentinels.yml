@@ -3,4 +3,4 @@ common: {redis_password: long.enough.for.all, redis_mode: sentinel, redis_group_
 hosts: {a: {machine: 10.0.0.1}}
 sentinel_hosts: {a: null, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
 warnings:
-  - 'deployment cache: has one instance, so nothing takes over when it fails; add a host to its group [a]'
+  - [REDIS_SINGLE_INSTANCE, cache, '[a]']

@@ -4,6 +4,4 @@ hosts:
   b: {machine: 10.0.0.2, says: {redis_host_config: {slave-priority: '0'}}}
 sentinel_hosts: {a: null, b: null, c: {machine: 10.0.0.3}}
 warnings:
-  - >-
-    deployment cache: replica-priority is 0 or replica-announced no for b: no replica could be promoted when the primary fails;
-    leave it out for one more of its hosts
+  - [REDIS_NO_PROMOTABLE_REPLICA, cache, replica-priority, 0, replica-announced, b]

@@ -4,4 +4,4 @@ hosts:
   b: {machine: 10.0.0.2, says: {redis_sentinel_password: another.long.enough}}
   c: {machine: 10.0.0.3}
 errors:
-  - 'deployment cache: redis_sentinel_password differs between its Sentinels; write it once, into group_vars/all'
+  - [VAR_DIFFERS_BETWEEN_HOSTS, cache, redis_sentinel_password, group_vars/all]

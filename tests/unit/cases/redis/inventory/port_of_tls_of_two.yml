@@ -3,6 +3,4 @@ hosts:
   a: {machine: m}
   b: {machine: m, says: {redis_instance: two, redis_port: 6380}}
 errors:
-  - >-
-    tls-port in redis_config: port 6390 is taken by tls-port in redis_config of a already, on the same machine (m); give each
-    its own
+  - [REDIS_PORT_DUPLICATE, tls-port, redis_config, [6390, a, m]]

@@ -3,6 +3,4 @@ hosts:
   a: {machine: 10.0.0.1, says: {redis_host_config: {maxmemory: 0}}}
   b: {machine: 10.0.0.2, says: {redis_host_config: {maxmemory: 4gb}}}
 errors:
-  - >-
-    deployment cache: maxmemory of b is 4096 MiB, and a may hold without limit: as its replica, b could not; write the same
-    for both
+  - [REDIS_MAXMEMORY_MISMATCH, cache, maxmemory, [b, 4096 MiB, a]]

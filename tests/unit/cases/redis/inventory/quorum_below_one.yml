@@ -1,4 +1,4 @@
 common: {redis_password: long.enough.for.all, redis_mode: sentinel, redis_sentinel_quorum: -1}
 hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
 errors:
-  - 'deployment cache: redis_sentinel_quorum: -1 is not possible with 3 Sentinels; write from 1 to 3, or leave it out'
+  - [SENTINEL_QUORUM_INVALID, cache, redis_sentinel_quorum, -1, 3, 1]

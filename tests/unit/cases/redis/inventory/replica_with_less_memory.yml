@@ -3,4 +3,4 @@ hosts:
   a: {machine: 10.0.0.1}
   b: {machine: 10.0.0.2, says: {redis_host_config: {maxmemory: 256mb}}}
 errors:
-  - 'deployment cache: maxmemory of b is 256 MiB, and a may hold 512: as its replica, b could not; write the same for both'
+  - [REDIS_MAXMEMORY_MISMATCH, cache, maxmemory, [b, 256 MiB, a, 512]]

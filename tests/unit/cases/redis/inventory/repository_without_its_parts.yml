@@ -1,4 +1,4 @@
 hosts: {a: {says: {redis_package_source: repository, redis_apt_repository: {uri: 'http://x', key: k, suit: y}}}}
 errors:
-  - "redis_apt_repository: has no key 'suit'; did you mean suite? [a]"
-  - 'redis_apt_repository: needs suite, components where redis_package_source is repository [a]'
+  - [VAR_UNKNOWN_KEY, redis_apt_repository, suit, suite, '[a]']
+  - [VAR_MISSING_KEY, redis_apt_repository, 'suite, components', redis_package_source, '[a]']

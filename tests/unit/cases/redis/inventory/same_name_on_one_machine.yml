@@ -2,4 +2,5 @@ hosts:
   a: {machine: m}
   b: {machine: m, says: {redis_port: 6380}}
   c: {}
-errors: ["redis_instance: '' names two instances on m; give one of them another name [a, b]"]
+errors:
+  - [REDIS_INSTANCE_NAME_DUPLICATE, redis_instance, "''", m, '[a, b]']

@@ -4,6 +4,4 @@ hosts:
   b: {machine: 10.0.0.1, says: {redis_instance: two, redis_port: 6380}}
   c: {machine: 10.0.0.1, says: {redis_instance: three, redis_port: 6381}}
 errors:
-  - >-
-    deployment cache: its Sentinel is on one machine alone (10.0.0.1), which nobody would notice to be gone; put hosts on
-    three machines into the group redis_sentinel
+  - [SENTINEL_SINGLE_MACHINE, cache, 10.0.0.1, redis_sentinel]

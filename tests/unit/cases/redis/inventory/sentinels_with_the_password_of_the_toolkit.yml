@@ -5,6 +5,4 @@ hosts:
   b: {machine: 10.0.0.2}
   c: {machine: 10.0.0.3}
 warnings:
-  - >-
-    deployment cache: its Sentinels have the password of redis_password, so that all who ask them for the primary could do everything
-    as cistern-admin; write redis_sentinel_password
+  - [SENTINEL_ADMIN_PASSWORD_REUSED, cache, redis_password, cistern-admin, redis_sentinel_password]

@@ -6,5 +6,5 @@ hosts:
       redis_group_config: {tls-port: 6381}
       redis_host_config: {rename-command: null, hz: 0}
 errors:
-  - 'hz in redis_host_config: must be from 1 to 500, not 0 [a]'
-  - 'tls-port in redis_group_config: needs tls-key-file [a]'
+  - [VAR_OUT_OF_RANGE, hz, redis_host_config, [1, 500, 0], '[a]']
+  - [TLS_DIRECTIVE_MISSING, tls-port, redis_group_config, tls-key-file, '[a]']

@@ -5,5 +5,4 @@ hosts:
   c: {machine: 10.0.0.3}
 sentinel_hosts: {a: {}, b: {}, c: {}}
 errors:
-  - >-
-    deployment cache: two of its Sentinels are on one machine; name one host of each machine in the group redis_sentinel
+  - [SENTINEL_DUPLICATE_ON_MACHINE, cache, redis_sentinel]

@@ -1,2 +1,3 @@
 hosts: {a: {says: {redis_version: '7.0', redis_config: {set-max-listpack-value: 64}}}}
-errors: ['set-max-listpack-value in redis_config: needs Redis 7.2 or later, the host has 7.0 [a]']
+errors:
+  - [REDIS_DIRECTIVE_TOO_NEW, set-max-listpack-value, redis_config, ['7.2', '7.0'], '[a]']

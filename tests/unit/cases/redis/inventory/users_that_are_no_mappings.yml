@@ -6,10 +6,10 @@ hosts:
   e: {says: {redis_users: [{name: [cart], password: sixteen-letters-secret}, {name: cart, state: absent}]}}
   f: {says: {redis_users: [{name: '', password: sixteen-letters-secret}]}}
 errors:
-  - 'redis_users: must be a list of mappings [a]'
-  - 'redis_users: password: must be text (in quotes) [b]'
-  - 'redis_users: has no key ''pasword''; did you mean password? [c]'
-  - 'redis_users: ''cart'' has no password; write one into the vault, or state: absent [c]'
-  - 'redis_users: has an entry without name [d]'
-  - 'redis_users: name: must be text (in quotes) [e]'
-  - 'redis_users: '''' is no name for a user; write letters, digits and . : @ + - _ [f]'
+  - [VAR_WRONG_TYPE, redis_users, '[a]']
+  - [VAR_WRONG_TYPE, redis_users, password, '[b]']
+  - [VAR_UNKNOWN_KEY, redis_users, pasword, password, '[c]']
+  - [ACL_PASSWORD_MISSING, redis_users, cart, '[c]']
+  - [VAR_MISSING_KEY, redis_users, name, '[d]']
+  - [VAR_WRONG_TYPE, redis_users, name, '[e]']
+  - [ACL_USER_NAME_INVALID, redis_users, "''", '[f]']

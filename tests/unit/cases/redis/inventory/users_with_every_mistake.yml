@@ -15,14 +15,14 @@ hosts:
         - {name: same, rules: +get, password: long enough for all}
         - {name: idle, password: sixteen-letters-9}
 errors:
-  - 'redis_users: ''default'' is the user of the toolkit, replicas and Sentinels; write redis_password [a]'
-  - 'redis_users: ''cistern-mine'' begins with cistern-, as the users of the toolkit do; write another name [a]'
-  - 'redis_users: ''two words'' is no name for a user; write letters, digits and . : @ + - _ [a]'
-  - 'redis_users: ''cart'' names ''@red'', which is not a category [a]'
-  - 'redis_users: ''twice'' stands there twice [a]'
-  - 'redis_users: ''without'' has no password; write one into the vault, or state: absent [a]'
-  - 'redis_users: ''short'' has a password of 6 characters; write at least 16 [a]'
-  - 'redis_users: ''open'' has the rule nopass; leave it out and write password [a]'
-  - 'redis_users: ''hashed'' has the rule #...; leave it out and write password [a]'
-  - 'redis_users: ''same'' has the password of redis_password, with which it could do everything; write its own [a]'
-  - 'redis_users: ''idle'' may do nothing; write rules, or cache: true [a]'
+  - [ACL_USER_NAME_RESERVED, redis_users, default, redis_password, '[a]']
+  - [ACL_USER_PREFIX_RESERVED, redis_users, cistern-mine, cistern-, '[a]']
+  - [ACL_USER_NAME_INVALID, redis_users, "'two words'", '[a]']
+  - [ACL_CATEGORY_UNKNOWN, redis_users, cart, "'@red'", '[a]']
+  - [ACL_USER_DUPLICATE, redis_users, twice, '[a]']
+  - [ACL_PASSWORD_MISSING, redis_users, without, '[a]']
+  - [VAR_PASSWORD_TOO_SHORT, redis_users, short, 6, 16, '[a]']
+  - [ACL_RULE_SETS_PASSWORD, redis_users, open, nopass, '[a]']
+  - [ACL_RULE_SETS_PASSWORD, redis_users, hashed, '#...', '[a]']
+  - [ACL_ADMIN_PASSWORD_REUSED, redis_users, same, redis_password, '[a]']
+  - [ACL_RULES_MISSING, redis_users, idle, '[a]']

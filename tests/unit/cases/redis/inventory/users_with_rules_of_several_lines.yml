@@ -12,6 +12,6 @@ hosts:
         - {name: many, rules: ['~*', +get], password: sixteen-letters-4}
         - {name: broken, rules: +get, password: "sixteen-letters-5\n"}
 errors:
-  - 'redis_users: rules: must be text (in quotes) [a]'
-  - 'redis_users: ''odd'' has a quote in its rules, which the server would write as it is and could not read again; leave it out [a]'
-  - 'redis_users: ''broken'' has a password with a line break; write it on one line [a]'
+  - [VAR_WRONG_TYPE, redis_users, rules, '[a]']
+  - [ACL_RULE_HAS_QUOTE, redis_users, odd, '[a]']
+  - [VAR_LINE_BREAK, redis_users, broken, '[a]']

@@ -5,4 +5,5 @@ hosts:
   c: {says: {redis_version: 7.0.9}, facts: {packages: {redis-server: {version: '5:7.0.15-1', hold: false}}}}
   d: {says: {redis_version: '7.2'}, facts: {packages: {redis-server: {version: '5:7.0.15-1', hold: false}}}}
   e: {says: {redis_version: '7.2'}, facts: {packages: {}}}
-errors: ['redis_version: 7.0.9 is older than the 7.0.15 that is installed, whose data it may not read; write 7.0.15 or newer [c]']
+errors:
+  - [REDIS_DOWNGRADE_REFUSED, redis_version, [7.0.9, 7.0.15], '[c]']
