@@ -101,15 +101,16 @@ def test_disables_and_enables_mtls_without_failed_requests(everyone, primary, pl
         advance(plain_text, "redis_port")
         assert all(map(accepts_default_user, servers))
 
+        advance({"redis_tls_clients": "password"}, *PORTS)
+        assert not any(map(accepts_default_user, servers))
+        assert not requires_client_certificate(primary)
         # Client certificates stay optional until every host has one.
         for server in servers:
             server.run("rm /etc/ssl/cistern-redis/feed/client.*")
         assert Message("TLS_CLIENT_AUTH_PENDING", "feed") in advance(None, *PORTS).messages
-        assert not any(map(accepts_default_user, servers))
         assert not requires_client_certificate(primary)
-        advance(None, *PORTS)
-        assert requires_client_certificate(primary)
         advance(None, "redis_tls_port")
+        assert requires_client_certificate(primary)
     assert client.failed == [] and len(client.by) == 2
     assert [server.pid() for server in servers] == pids
     assert playbook.run().changed == 0
