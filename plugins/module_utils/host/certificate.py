@@ -20,6 +20,8 @@ OTHER_CA = "[TLS_CERT_OTHER_CA] its certificate is of another CA"
 LEFT = "[TLS_CERT_UNTRUSTED] its certificate is of a CA that is trusted no more"
 ROTATED = "[TLS_CERT_ROTATION_REQUESTED] a new one is asked for"
 NONE = "[TLS_CERT_MISSING] it has none"
+REISSUED = "[TLS_CERT_REISSUED] another one lies on the controller"
+EXPIRED = "[TLS_CERT_EXPIRED] its certificate has ended"
 OTHER_KEY = "[TLS_CERT_KEY_MISMATCH] its certificate is of another key"
 
 
@@ -77,7 +79,7 @@ def _why_another(tls):
         if _read(tls["certificate"]) == tls["certificate_content"]:
             return ""
         stays = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
-        return "[TLS_CERT_REISSUED] another one lies on the controller" if stays else OTHER_CA
+        return REISSUED if stays else OTHER_CA
     return _judged(tls, tls, tls["names"])
 
 
@@ -147,7 +149,7 @@ def _why(certificate, key, stamps, authority, days_left, names, common_name):
         # not by the CA of now: one that is trusted beside it is on its way out
         shown = _shown(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
-        return "[TLS_CERT_EXPIRED] its certificate has ended" if error.verify_code == HAS_EXPIRED else OTHER_CA
+        return EXPIRED if error.verify_code == HAS_EXPIRED else OTHER_CA
     if ssl.cert_time_to_seconds(shown["notAfter"]) < time.time() + days_left * DAY:
         return f"[TLS_CERT_EXPIRING] its certificate ends within {days_left} days"
     if common_name and shown["subject"] != ((("commonName", common_name),),):

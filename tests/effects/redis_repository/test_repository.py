@@ -130,5 +130,5 @@ def test_upgrade_restarts_instances_and_keeps_keys(everyone, machine, playbook):
 def test_rejects_unavailable_version(everyone, playbook):
     before = snapshot(everyone)
     run = playbook.run({"redis_version": "7.0.77"}, fails=True)
-    assert "7.0.77" in run.output
+    assert Message("APT_VERSION_UNAVAILABLE", "7.0.77") in run.messages, run.output
     assert snapshot(everyone) == before

@@ -12,8 +12,10 @@ import faults
 import instances
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import EXPIRED, OTHER_CA, ROTATED
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from either_way import EitherWay, ways
-from messages import Message, codes_in
+from messages import Message
 from waiting import wait_for
 
 DAY = 24 * certificates.HOUR
@@ -72,8 +74,8 @@ def test_replaces_expired_and_rotated_certificates(everyone, playbook, authority
         server.direct(seconds=30).ping()
 
     run = playbook.run({"redis_rotate_certificates": "feed"})
-    assert "TLS_CERT_EXPIRED" in codes_in(run.steps("feed1")), run.output
-    assert "TLS_CERT_ROTATION_REQUESTED" in codes_in(run.steps("feed2")), run.output
+    assert Message("TLS_INSTALL_CERTIFICATE", text_of(EXPIRED)) in run.steps("feed1"), run.output
+    assert Message("TLS_INSTALL_CERTIFICATE", text_of(ROTATED)) in run.steps("feed2"), run.output
     assert server.direct(seconds=30).ping() and fetch_certificate(other, "feed.example.org") != previous
     # redis-py reconnects transparently, so compare the connection IDs.
     assert [client.client_id() for client in clients] == client_ids
@@ -114,7 +116,7 @@ def test_changes_ca_and_password_without_failed_requests(everyone, primary, play
     changed = {"redis_ca_dir": str(new_ca_dir), "redis_password": "another throw-away"}
     with EitherWay(primary, ssl_ca_certs=str(bundle)) as load:
         run = playbook.run(changed)
-        assert "TLS_CERT_OTHER_CA" in codes_in(run.steps("feed1")), run.output
+        assert Message("TLS_INSTALL_CERTIFICATE", text_of(OTHER_CA)) in run.steps("feed1"), run.output
         assert link_statuses(everyone, changed["redis_password"], str(bundle)) == {None, "up"}
         playbook.run(changed, name="app_env")
         issuer = application.run(f"openssl x509 -noout -issuer -in {DIRECTORY}/application.crt")

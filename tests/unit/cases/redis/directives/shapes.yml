@@ -22,4 +22,4 @@ errors:
   - [VAR_YAML_UNQUOTED_NUMBER, requirepass]
   - [VAR_INVALID_FORMAT, save, "'900 1'", "'900 1 300'"]
   - [VAR_NOT_SCALAR, timeout]
-  - [VAR_INVALID_FORMAT, user]
+  - [REDIS_QUOTE_UNCLOSED, user]
