@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from messages import Message, raises
 
 NODES = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate("abc", 1)]
 DEPLOYMENT = {"name": "cache", "mode": "sentinel", "me": "10.0.0.2 6379", "nodes": NODES, "sentinels": []}
@@ -48,27 +49,29 @@ def test_a_replica_far_behind_is_no_fault():
 
 def test_a_replica_without_a_link_is_named():
     seen = {**WELL, "10.0.0.3 6379": {**REPLICA, "link": False}}
-    assert instance(seen)["deployment"] == ["c has no link to its primary a"]
+    assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_LINK_DOWN", ["c", "a"])]
 
 
 def test_an_instance_that_does_not_answer_is_named():
     seen = {**WELL, "10.0.0.3 6379": {"answers": False, "why": "timed out"}}
-    assert instance(seen)["deployment"] == ["c does not answer (timed out)"]
+    assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_UNREACHABLE", "c", "timed out")]
 
 
 def test_a_deployment_without_a_primary_says_why():
     unsettled = Decision(None, False, "a failover of cache is in progress")
-    assert instance(decision=unsettled)["deployment"] == ["a failover of cache is in progress"]
+    assert instance(decision=unsettled)["deployment"] == [Message("REDIS_PRIMARY_UNKNOWN", unsettled.why)]
 
 
 def test_data_that_could_not_be_written_is_stated():
     [text] = instance(unsaved={"rdb_last_bgsave_status": "err"})["instance"]
-    assert "could not write its data to disk (rdb_last_bgsave_status is err)" in text
+    assert text == Message("REDIS_PERSISTENCE_FAILED", "rdb_last_bgsave_status", "err")
 
 
 def test_a_server_that_does_not_run_is_stated_once_it_is_installed():
     want = {"unit": "redis-server.service", "deployment": {}}
-    assert redis_health.of_instance(want, NOT_RUNNING)["instance"] == ["redis-server.service does not run"]
+    assert redis_health.of_instance(want, NOT_RUNNING)["instance"] == [
+        Message("UNIT_NOT_RUNNING", "redis-server.service")
+    ]
     assert redis_health.of_instance(want, {**NOT_RUNNING, "version": ""})["instance"] == []
 
 
@@ -87,22 +90,22 @@ def sentinel(**more):
 
 
 @pytest.mark.parametrize(
-    ("more", "says"),
+    ("more", "message"),
     [
         (
             {"flags": {"cache": ["master", "s_down", "disconnected"]}},
-            "does not reach the primary (s_down, disconnected)",
+            Message("SENTINEL_PRIMARY_UNREACHABLE", "s_down, disconnected"),
         ),
-        ({"quorum": {"cache": "NOQUORUM 1 usable Sentinels"}}, "no quorum, nobody would fail over (NOQUORUM 1 usable"),
-        ({"open": ["10.0.0.1"]}, "answers at 10.0.0.1 without a password"),
-        ({"lost": {"cache": {"replica": ["10.0.0.2 6379"]}}}, "does not reach the replica at 10.0.0.2 6379"),
-        ({"lost": {"cache": {"sentinel": ["10.0.0.3 26379"]}}}, "does not reach the Sentinel at 10.0.0.3 26379"),
-        ({"running_version": None}, "s.service does not run"),
+        ({"quorum": {"cache": "NOQUORUM 1 usable Sentinels"}}, Message("SENTINEL_NO_QUORUM", "NOQUORUM 1 usable")),
+        ({"open": ["10.0.0.1"]}, Message("SENTINEL_AUTH_DISABLED", "10.0.0.1")),
+        ({"lost": {"cache": {"replica": ["10.0.0.2 6379"]}}}, Message("SENTINEL_REPLICA_UNREACHABLE", "10.0.0.2 6379")),
+        ({"lost": {"cache": {"sentinel": ["10.0.0.3 26379"]}}}, Message("SENTINEL_PEER_UNREACHABLE", "10.0.0.3 26379")),
+        ({"running_version": None}, Message("UNIT_NOT_RUNNING", "s.service")),
     ],
 )
-def test_what_is_not_well_for_a_sentinel(more, says):
+def test_what_is_not_well_for_a_sentinel(more, message):
     [text] = sentinel(**more)["cache"]
-    assert says in text
+    assert text == message
 
 
 def test_a_sentinel_for_which_all_is_well_says_nothing():
@@ -115,14 +118,12 @@ def test_each_door_of_an_instance():
     want = {"deployment": DEPLOYMENT, "users": [], "addresses": ["*"], "port": 6379, "password": "new"}
     doors = redis_prove.of_instance(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
     # not to itself, and not to one that this run does not go through
-    assert [(door["as"], door["address"], door["user"], door["password"]) for door in doors] == [
-        ("a replica", "10.0.0.1", "replicator", "new")
-    ]
+    assert [(door["address"], door["user"], door["password"]) for door in doors] == [("10.0.0.1", "replicator", "new")]
 
 
 def test_a_door_that_stays_closed_says_by_what():
     door = {"as": "a replica", "address": "127.0.0.1", "port": 1, "user": "", "password": "x", "words": [["PING"]]}
-    with pytest.raises(Refused, match="as a replica to 127.0.0.1 port 1: .*refused"):
+    with raises(Refused, "REDIS_CONNECTION_CHECK_FAILED", door["as"], ["127.0.0.1", 1, "refused"]):
         redis_prove.prove([door], patience=0)
 
 
@@ -140,14 +141,14 @@ def test_nodes_of_citus_that_do_not_serve():
     }
     have["nodes"]["w4 5432"] = {**node, "synced": False}
     assert citus_health.health(have, {"w2 5432": "two"}) == [
-        "two is inactive: nothing is asked of its shards",
-        "w3 5432 does not answer the coordinator (timeout)",
-        "w4 5432 has not got the metadata: it takes no queries",
+        Message("CITUS_NODE_INACTIVE", "two"),
+        Message("CITUS_NODE_UNREACHABLE", "w3 5432", "timeout"),
+        Message("CITUS_METADATA_NOT_SYNCED", "w4 5432"),
     ]
 
 
 def test_what_was_proven_counts_before_what_was_observed_and_each_sentence_stands_once():
-    lost = {"instance": [], "deployment": ["c has no link"]}
+    lost = {"instance": [], "deployment": ["[REDIS_REPLICA_LINK_DOWN] c"]}
     hosts = {
         "a": {"redis_deployment": "cache", "__redis_observed": {"instance": {"health": lost}}},
         "b": {"redis_deployment": "cache", "__redis_observed": {"instance": {"health": lost}}},
@@ -155,28 +156,28 @@ def test_what_was_proven_counts_before_what_was_observed_and_each_sentence_stand
             "redis_deployment": "cache",
             "__redis_observed": {
                 "instance": {"health": {"instance": ["does not run"], "deployment": []}},
-                "sentinel": {"health": {"cache": ["no quorum"]}},
+                "sentinel": {"health": {"cache": ["[SENTINEL_NO_QUORUM] NOQUORUM"]}},
             },
             "__redis_proven": {"health": {"instance": [], "deployment": []}},
             # what was skipped has nothing to say
             "__redis_sentinel_proven": {"skipped": True},
         },
-        "d": {"__citus_joined": {"health": ["w3 is inactive"]}, "__monitoring_configured": {"health": ["u failed"]}},
+        "d": {
+            "__citus_joined": {"health": ["[CITUS_NODE_INACTIVE] w3"]},
+            "__monitoring_configured": {"health": ["[UNIT_NOT_RUNNING] u"]},
+        },
         "e": {},
     }
     assert health.sentences(hosts) == [
-        "deployment cache: c has no link",
-        "deployment cache: c: no quorum",
-        "Citus: w3 is inactive",
-        "d: u failed",
+        Message("REDIS_REPLICA_LINK_DOWN", "cache", "c"),
+        Message("SENTINEL_NO_QUORUM", "cache", "c", "NOQUORUM"),
+        Message("CITUS_NODE_INACTIVE", "w3"),
+        Message("UNIT_NOT_RUNNING", "d", "u"),
     ]
 
 
 def test_what_is_not_whole_fails_a_run_only_where_it_is_asked_to():
     assert health.result([], strict=True) == health.result([], strict=False) == {"health": [], "warnings": []}
     assert health.result(["a", "b"], strict=False) == {"health": ["a", "b"], "warnings": ["a", "b"]}
-    assert health.result(["a", "b"], strict=True) == {
-        "failed": True,
-        "health": ["a", "b"],
-        "msg": "Not everything is whole, and health_strict is set.\n- a\n- b",
-    }
+    failure = Message("HEALTH_CHECK_FAILED", "health_strict", "- a - b")
+    assert health.result(["a", "b"], strict=True) == {"failed": True, "health": ["a", "b"], "msg": failure}

@@ -123,8 +123,9 @@ def test_a_firewall_is_told_before_links_move(monkeypatch):
     nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
     want = {"port": 7379, "deployment": {"nodes": nodes}}
     running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{trust.FOLDER}/cache/redis.crt"}
-    [sentence] = doors.closed_to(want, {"running": running})
-    assert sentence.startswith("redis_tls: 192.0.2.2 port 7379 cannot be reached from here")
+    assert doors.closed_to(want, {"running": running}) == [
+        Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)
+    ]
     # they have moved, or are not to
     assert doors.closed_to(want, {"running": {**running, "tls-replication": "yes"}}) == []
     assert doors.closed_to({**want, "port": 6379}, {"running": running}) == []
