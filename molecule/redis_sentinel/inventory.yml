@@ -1,5 +1,5 @@
-# Three machines, on each a cache, an instance of the sessions, and one Sentinel that watches both deployments. The fourth
-# machine has the application; it joins the cache with joined.yml, and leaves again.
+# Three machines each run a cache instance, a sessions instance and one Sentinel that monitors both deployments.
+# redis4 runs the application and joins the cache through joined.yml. `store` holds the backups.
 all:
   vars:
     lab_network: sentinel
@@ -20,6 +20,14 @@ all:
           vars:
             redis_deployment: cache
             redis_mode: sentinel
+            redis_backup:
+              repository: sftp:ops@10.213.5.15:/home/ops/backups
+              password: 'throw-away#4\of$the{repository}'
+              ssh_key: "{{ lookup('ansible.builtin.file', __lab_state ~ '/id_ed25519') }}"
+              known_hosts: "{{ lookup('ansible.builtin.file', __lab_state ~ '/known_hosts') }}"
+              # A scheduled backup would interfere with the tests.
+              schedule: yearly
+              verify: yearly
           hosts:
             redis1: {ansible_host: 10.213.5.11}
             redis2: {ansible_host: 10.213.5.12}
@@ -30,6 +38,7 @@ all:
             redis_mode: sentinel
             redis_instance: sessions
             redis_port: 6380
+            redis_default_user: true
             redis_group_config: {maxmemory-policy: noeviction, appendonly: true}
           hosts:
             sessions1: {ansible_host: 10.213.5.11}
@@ -52,5 +61,5 @@ all:
     spare:
       hosts:
         redis4: {ansible_host: 10.213.5.14}
-        # it has nothing to ask there
-        stranger: {ansible_host: 10.213.5.15}
+        # Not a Redis client, so the firewall must block it.
+        store: {ansible_host: 10.213.5.15}

@@ -1,0 +1,54 @@
+"""Fixtures of the redis_sentinel scenario."""
+
+import instances
+import pytest
+import sentinels as inventory_sentinels
+from load import Load
+from sentinel_health import is_healthy
+from waiting import wait_for
+
+
+@pytest.fixture(autouse=True)
+def as_the_inventory_says(wait_until_healthy):
+    """Replace the playbook run after each test: these tests revert their own changes."""
+    wait_until_healthy()
+
+
+@pytest.fixture(scope="session")
+def cache(everyone):
+    return {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "cache"}
+
+
+@pytest.fixture(scope="session")
+def sessions(everyone):
+    return {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "sessions"}
+
+
+@pytest.fixture(scope="session")
+def sentinels(inventory):
+    found = inventory_sentinels.read(inventory)
+    yield found
+    inventory_sentinels.close(found)
+
+
+@pytest.fixture
+def wait_until_healthy(cache, sessions):
+    """Return a function that waits until every Sentinel finds both deployments healthy."""
+    clients = [instance.sentinel(seconds=10) for instance in cache.values()]
+
+    def are_both_healthy():
+        return all(
+            all(is_healthy(client, name) for client in clients) and len(instances.primaries(members)) == 1
+            for name, members in (("cache", cache), ("sessions", sessions))
+        )
+
+    return lambda: wait_for(are_both_healthy, 180)
+
+
+@pytest.fixture
+def load(cache):
+    """Clients of the cache, which write inside a `with` block."""
+    first = cache["redis1"]
+    endpoints = [(instance.address, instance.sentinel_port) for instance in cache.values()]
+    passwords = {key: first.vars[f"redis_{key}"] for key in ("password", "sentinel_password")}
+    return Load(endpoints, "cache", ca=first.ca, user=first.user, writers=2, rate=60, **passwords)

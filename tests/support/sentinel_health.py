@@ -1,0 +1,50 @@
+"""Check the health of a Sentinel deployment with redis-py clients, independently of the collection's code."""
+
+import redis
+from background import Background
+
+
+def has_quorum(client, name):
+    try:
+        return client.execute_command("SENTINEL", "CKQUORUM", name).startswith("OK")
+    except redis.RedisError:
+        return False
+
+
+def _query(client, *words):
+    return [dict(zip(entry[::2], entry[1::2], strict=True)) for entry in client.execute_command("SENTINEL", *words)]
+
+
+def read_monitors(client):
+    """Return SENTINEL MASTERS by name, with string values."""
+    return {monitor["name"]: monitor for monitor in _query(client, "MASTERS")}
+
+
+def is_healthy(client, name, replicas=2, peers=2):
+    """Return whether a Sentinel has a quorum and reaches the primary, its connected replicas and its peers."""
+    links = [
+        (replica["flags"], replica["role-reported"], replica["master-link-status"])
+        for replica in _query(client, "REPLICAS", name)
+    ]
+    return (
+        read_monitors(client)[name]["flags"] == "master"
+        and links == [("slave", "slave", "ok")] * replicas
+        and [peer["flags"] for peer in _query(client, "SENTINELS", name)] == ["sentinel"] * peers
+        and has_quorum(client, name)
+    )
+
+
+class QuorumProbe(Background):
+    """Polls the quorum during a password change. `clients` maps each host to one client per password."""
+
+    def __init__(self, clients, names):
+        super().__init__()
+        self.clients, self.names, self.checks, self.failures = clients, names, 0, []
+
+    def _run(self):
+        while not self._stop.wait(0.2):
+            for host, clients in self.clients.items():
+                for name in self.names:
+                    self.checks += 1
+                    if not any(has_quorum(client, name) for client in clients):
+                        self.failures.append((host, name))
