@@ -1,21 +1,22 @@
-"""What a switchover decides to do: each file of cases/redis/switchover is one case.
+"""Switchover planning and rollback. Each file in cases/redis/switchover is one planning case.
 
-A case changes `usual`, three instances in line below redis1 with three Sentinels: `want` and `have` are laid over it,
-`steps` are the sentences that an operator would read, `refused` is a part of the refusal. r1 is the endpoint of redis1,
-s1 that of its Sentinel.
+`want` and `have` override usual(): the primary redis1, two synchronized replicas and three Sentinels. `steps` and
+`refused` contain the expected message codes and values. r1 is the endpoint of redis1, and s1 that of its Sentinel.
 """
 
 import copy
 import re
+from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.action.redis_failover import problems
+from ansible_collections.cistern.core.plugins.action.redis_failover import ActionModule
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import names
 from case_files import Cases
+from messages import Message, expected, messages_in
 
 CASES = Cases("redis/switchover", "want", "have", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
@@ -83,11 +84,15 @@ def test_plan(path):
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises(Refused, match=re.escape(case["refused"])):
+        with pytest.raises(Refused) as refusal:
             plan(want, have)
+        assert messages_in(refusal.value) == expected(case["refused"])
     else:
         hosts = names(want["deployment"])
-        assert [describe(step, hosts) for step in plan(want, have)] == case["steps"]
+        steps = [describe(step, hosts) for step in plan(want, have)]
+        assert steps == expected(case["steps"])
+        # The steps must not involve any other host.
+        assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
     assert (want, have) == untouched
 
 
@@ -104,31 +109,35 @@ def test_the_sentinels_have_to_know_the_priorities_of_all_that_they_could_choose
 
 def test_it_is_told_how_long_writes_were_held():
     step = {"do": "resume", "endpoint": R1}
-    assert describe(step, {}) == "let writes go on"
-    assert describe(step, {}, 0) == "let writes go on after 0.0 s"
-    assert describe(step, {}, 1.26) == "let writes go on after 1.3 s"
+    assert not re.search(r"\d", describe(step, {}))
+    assert describe(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
+    assert describe(step, {}, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
 
 
 # -- the request, before a host is touched
 
 
 @pytest.mark.parametrize(
-    ("name", "to", "says"),
+    ("name", "to", "errors"),
     [
         ("cache", "", []),
         ("cache", "redis2", []),
-        ("", "", ["redis_failover: is missing"]),
-        ("cash", "", ["redis_failover: there is none called cash"]),
-        ("single", "", ["redis_failover: there is none called single"]),
-        ("cache", "redis9", ["redis_failover_to: redis9 is no host of cache; write one of redis1, redis2, redis3"]),
+        ("", "", [["VAR_MISSING", "redis_failover"]]),
+        ("cash", "", [["REDIS_TARGET_UNKNOWN", "redis_failover", "cash"]]),
+        ("single", "", [["REDIS_TARGET_UNKNOWN", "redis_failover", "single"]]),
+        ("cache", "redis9", [["SWITCHOVER_UNKNOWN_TARGET", "redis_failover_to", "redis9", "redis1, redis2, redis3"]]),
     ],
 )
-def test_wrong_request_is_refused(name, to, says):
+def test_wrong_request_is_refused(name, to, errors):
     deployment = usual()[0]["deployment"]
     deployments = {"cache": deployment, "single": {**deployment, "name": "single", "mode": "standalone"}}
-    found = list(problems(deployments, name, to))
-    assert len(found) == len(says)
-    assert all(text.startswith(part) for text, part in zip(found, says, strict=True))
+    task = mock.Mock(args={"deployments": deployments, "deployment": name, "to": to}, async_val=0, check_mode=False)
+    action = ActionModule(task, mock.Mock(), None, None, None)
+    with mock.patch.object(action, "_execute_module", return_value={}) as module:
+        result = action.run()
+    assert messages_in(result.get("msg")) == expected(errors)
+    assert result.get("failed", False) == bool(errors)
+    assert module.called == (not errors)
 
 
 # -- a step that fails
@@ -182,22 +191,28 @@ GONE = {(R1, "CONFIG SET min-replicas-to-write 1"): ConnectionError("gone")}
 
 
 @pytest.mark.parametrize(
-    ("change", "now", "fails", "says"),
+    ("change", "now", "fails", "error"),
     [
-        ({}, BEHIND, {}, "redis3 is 10 bytes behind redis1 1 s after the pause; everything is as before"),
-        ({}, {}, {(SHORT["s3"], "FAILOVER"): ConnectionError("NOGOODSLAVE")}, "NOGOODSLAVE; everything is as before"),
-        ({}, {}, {}, "the Sentinel gave the failover up"),
-        ({"nodes": {"r1": {"settings": {"min-replicas-to-write": 0}}}}, {}, GONE, "gone; everything is as before"),
+        ({}, BEHIND, {}, Message("SWITCHOVER_CATCH_UP_TIMEOUT", ["redis3", 10, "redis1"])),
+        (
+            {},
+            {},
+            {(SHORT["s3"], "FAILOVER"): ConnectionError("NOGOODSLAVE")},
+            Message("SWITCHOVER_FAILED", "NOGOODSLAVE"),
+        ),
+        ({}, {}, {}, Message("SWITCHOVER_ABORTED_BY_SENTINEL")),
+        ({"nodes": {"r1": {"settings": {"min-replicas-to-write": 0}}}}, {}, GONE, Message("SWITCHOVER_FAILED", "gone")),
     ],
     ids=["behind", "refused", "given up", "lost connection"],
 )
-def test_what_was_changed_is_put_back(monkeypatch, change, now, fails, says):
+def test_what_was_changed_is_put_back(monkeypatch, change, now, fails, error):
     monkeypatch.setattr(redis_switchover_pause, "CATCH_UP", 0.05 if not now else 1)
     want, have = usual()
     have = deep_merge(have, change)
     servers = Servers(deep_merge(have, now), fails)
-    with pytest.raises(Failed, match=re.escape(says)):
+    with pytest.raises(Failed) as failure:
         redis_switchover.take(servers, plan({**want, "target": R2}, have), have, lambda _text: None)
+    assert messages_in(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
     assert [text for endpoint, text in servers.done if endpoint == R1 and "repl-ping" in text] == [

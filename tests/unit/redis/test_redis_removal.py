@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe, plan
+from messages import Message, raises
 
 DROP_IN = "/etc/systemd/system/redis-server.service.d/cistern.conf"
 WANT = {
@@ -31,7 +32,7 @@ def have(**more):
 
 
 def decision(primary, settled=True):
-    return types.SimpleNamespace(primary=primary, settled=settled, why="A failover goes on")
+    return types.SimpleNamespace(primary=primary, settled=settled, why="[SENTINEL_FAILOVER_IN_PROGRESS] cache")
 
 
 def steps(want=None, **more):
@@ -39,17 +40,17 @@ def steps(want=None, **more):
 
 
 STOPPED = [
-    "stop redis-server.service",
-    "disable redis-server.service",
-    "set aside /etc/redis/redis.conf",
-    f"delete {DROP_IN}",
-    "reload units",
+    Message("UNIT_STOP", "redis-server.service"),
+    Message("UNIT_DISABLE", "redis-server.service"),
+    Message("FILE_RENAME", "/etc/redis/redis.conf"),
+    Message("FILE_REMOVE", DROP_IN),
+    Message("UNIT_DAEMON_RELOAD"),
 ]
 
 
 def test_its_data_stays_unless_it_is_to_go():
     assert steps() == STOPPED
-    assert steps({"data": True}) == [*STOPPED, "delete /var/lib/redis/dump.rdb"]
+    assert steps({"data": True}) == [*STOPPED, Message("FILE_REMOVE", "/var/lib/redis/dump.rdb")]
 
 
 @pytest.mark.parametrize("active", ["inactive", "failed"])
@@ -58,7 +59,9 @@ def test_one_that_does_not_run_is_not_stopped(active):
 
 
 def test_one_that_starts_over_and_over_is_stopped():
-    assert steps(unit={"active": "activating", "enabled": "disabled"})[0] == "stop redis-server.service"
+    assert steps(unit={"active": "activating", "enabled": "disabled"})[0] == Message(
+        "UNIT_STOP", "redis-server.service"
+    )
 
 
 def test_a_second_run_has_nothing_to_do():
@@ -66,16 +69,16 @@ def test_a_second_run_has_nothing_to_do():
 
 
 def test_units_are_read_again_where_a_file_of_theirs_goes():
-    assert steps(files=["/etc/redis/redis.conf"])[-1] == "set aside /etc/redis/redis.conf"
+    assert steps(files=["/etc/redis/redis.conf"])[-1] == Message("FILE_RENAME", "/etc/redis/redis.conf")
 
 
 def test_a_primary_whose_deployment_stays_is_not_stopped():
-    with pytest.raises(Refused, match="It is the primary of cache. Make another one primary first"):
+    with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "playbooks/redis_failover.yml", "redis_failover=cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision("192.0.2.1 6379"))
 
 
 def test_nothing_is_stopped_while_nobody_can_say_who_is_primary():
-    with pytest.raises(Refused, match="A failover goes on. Nothing was removed"):
+    with raises(Refused, "SENTINEL_FAILOVER_IN_PROGRESS", "cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision(None, settled=False))
 
 
@@ -83,16 +86,16 @@ def test_nothing_is_stopped_while_nobody_can_say_who_is_primary():
 def test_a_replica_goes_and_so_does_what_has_stopped_before(active):
     primary = "192.0.2.2 6379" if active == "active" else "192.0.2.1 6379"
     unit = {"active": active, "enabled": "enabled"}
-    assert steps({"deployment": DEPLOYMENT}, decision=decision(primary), unit=unit)[-1] == "reload units"
+    assert steps({"deployment": DEPLOYMENT}, decision=decision(primary), unit=unit)[-1] == Message("UNIT_DAEMON_RELOAD")
 
 
 def test_a_node_that_serves_slots_stays():
-    with pytest.raises(Refused, match=r"serves 5461 slots \(0-5460\) of cache"):
+    with raises(Refused, "CLUSTER_NODE_HAS_SLOTS", 5461, "0-5460", "cache"):
         steps({"deployment": DEPLOYMENT}, serves=["0-5460"])
 
 
 def test_what_a_cluster_goes_on_without_does_not_come_back_with_its_node():
-    aside = ["set aside /var/lib/redis/nodes.conf", "set aside /var/lib/redis/dump.rdb"]
+    aside = [Message("FILE_RENAME", "/var/lib/redis/nodes.conf"), Message("FILE_RENAME", "/var/lib/redis/dump.rdb")]
     assert steps({"deployment": DEPLOYMENT}, membership=["/var/lib/redis/nodes.conf"]) == [*STOPPED, *aside]
 
 

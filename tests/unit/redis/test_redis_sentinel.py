@@ -1,7 +1,7 @@
-"""What a run decides to do with a Sentinel: each file of cases/redis/sentinel is one case.
+"""Sentinel planning and sentinel.conf handling. Each file in cases/redis/sentinel is one planning case.
 
-A case changes `usual`, a Sentinel that is as the inventory wants it: `want` and `have` are laid over it, `steps` are
-the sentences that an operator would read, `refused` is a part of the refusal. `phases` are those of the steps.
+`want` and `have` override usual(), a Sentinel without drift. `steps`, `notes` and `refused` contain the expected
+message codes and values, and `phases` the phases of the steps.
 """
 
 import copy
@@ -19,6 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.descri
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES, needed, plan
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import Message, expected, raises
 
 CASES = Cases("redis/sentinel", "want", "have", "steps", "phases", "refused", "notes", "observed")
 CONTENT = """# Written by Cistern
@@ -101,15 +102,23 @@ def test_plan(path):
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with pytest.raises(Refused, match=case["refused"]):
+        with raises(Refused, *case["refused"]):
             plan(want, have)
     else:
         steps = plan(want, have)
-        assert [describe(step) for step in steps] == case["steps"]
+        assert [describe(step) for step in steps] == expected(case["steps"])
+        for step, message in zip(steps, expected(case["steps"]), strict=True):
+            # Matching values does not rule out additional settings or restart reasons.
+            if "want" in step:
+                assert len(step["want"]) == len(message.values)
+            if step["do"] in ("restart", "edit"):
+                assert len(step["why"]) == len(message.values[1:])
+            if "monitors" in step:
+                assert bool(step["monitors"]) == (message.values != (step["path"],))
         phases = [step["phase"] for step in steps]
         assert phases == sorted(phases, key=PHASES.index)
         assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if steps else [])
-    assert notes(want, have) == case.get("notes", [])
+    assert notes(want, have) == expected(case.get("notes"))
     assert needed(want, have) == case["observed"] if "observed" in case else True
     assert (want, have) == untouched
 
@@ -306,9 +315,13 @@ def test_a_restart_that_waits_is_told_with_its_reasons():
         {"name": "cache notification-script", "have": "", "want": "/n"},
         {"name": "/etc/x.d/cistern.conf"},
     ]
-    assert waiting({"do": "restart", "unit": "redis-sentinel.service", "why": why}) == (
-        "waits for a restart of redis-sentinel.service: port: 26380 -> 26379, sentinel-pass: (hidden) -> (hidden), "
-        'cache notification-script: "" -> /n, /etc/x.d/cistern.conf'
+    assert waiting({"do": "restart", "unit": "redis-sentinel.service", "why": why}) == Message(
+        "SENTINEL_RESTART_PENDING",
+        "redis-sentinel.service",
+        ["port", 26380, 26379],
+        ["sentinel-pass", "(hidden)", "(hidden)"],
+        ["cache", "notification-script", '""', "/n"],
+        "/etc/x.d/cistern.conf",
     )
 
 

@@ -213,7 +213,7 @@ def settle(want: Want, have: Have, names, seconds=30):
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
             have["unknown"][each["name"]] = (
-                f"[SENTINEL_PRIMARY_UNKNOWN] The monitor of {each['name']} is not added: {text_of(decision.why)}."
+                f"[REDIS_PRIMARY_UNKNOWN] The monitor of {each['name']} is not added: {text_of(decision.why)}."
             )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (

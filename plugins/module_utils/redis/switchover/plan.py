@@ -28,7 +28,7 @@ def plan(want: Want, have: Have) -> list[Step]:
             f"{', '.join(hosts.values())}"
         )
     if primary is None or primary not in hosts or not have["settled"]:
-        why = with_default("[SWITCHOVER_PRIMARY_UNKNOWN]", have["why"])
+        why = with_default("[REDIS_PRIMARY_UNKNOWN]", have["why"])
         raise Refused(why if have["settled"] else f"{why}; run again when it is over")
     steps = _leftovers(deployment, have, primary)
     # one that was left paused is no longer in line

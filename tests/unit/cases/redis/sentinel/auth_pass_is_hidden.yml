@@ -1,3 +1,3 @@
 have: {monitors: {cache: {auth-pass: old}}}
 steps:
-  - 'set while running: cache auth-pass (hidden) -> (hidden)'
+  - [SENTINEL_SET_CONFIG, [cache, auth-pass, (hidden), (hidden)]]

@@ -1,4 +1,6 @@
 want:
   files:
     - {path: /etc/x.d/cistern.conf, content: "# why\nu", owner: root, group: root, mode: '0644', unit: true}
-steps: [write /etc/x.d/cistern.conf, reload units]
+steps:
+  - [FILE_WRITE, /etc/x.d/cistern.conf]
+  - UNIT_DAEMON_RELOAD

@@ -4,4 +4,5 @@ have:
   # no restart either
   settings: {port: ['26380']}
   own: {resolve-hostnames: 'yes'}
-steps: ['set while running: resolve-hostnames yes -> no']
+steps:
+  - [SENTINEL_SET_CONFIG, [resolve-hostnames, 'yes', 'no']]

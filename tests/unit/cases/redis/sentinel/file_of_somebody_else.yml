@@ -1,5 +1,5 @@
 have: {ours: false, monitors: {mymaster: {quorum: '2', flags: master}}}
 steps:
-  - remove the monitor mymaster
-  - 'restart redis-sentinel.service: /etc/redis/sentinel.conf was not written by Cistern'
+  - [SENTINEL_REMOVE_MONITOR, mymaster]
+  - [UNIT_RESTART, redis-sentinel.service, /etc/redis/sentinel.conf]
 phases: [change, restart]

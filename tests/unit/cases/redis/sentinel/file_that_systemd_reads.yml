@@ -5,4 +5,6 @@ want:
 have:
   files:
     /etc/x.d/cistern-sandbox.conf: {kind: file, mtime: 300, text: old, owner: root, group: root, mode: '0644'}
-steps: [write /etc/x.d/cistern-sandbox.conf, reload units]
+steps:
+  - [FILE_WRITE, /etc/x.d/cistern-sandbox.conf]
+  - UNIT_DAEMON_RELOAD

@@ -11,9 +11,9 @@ have:
   passwords: []
   passwords_on_disk: []
 steps:
-  - write /etc/x.d/cistern.conf
-  - reload units
-  - 'write /etc/redis/sentinel.conf: monitor cache at 10.0.0.2 6379, quorum 2'
-  - start redis-sentinel.service
-  - enable redis-sentinel.service
+  - [FILE_WRITE, /etc/x.d/cistern.conf]
+  - UNIT_DAEMON_RELOAD
+  - [FILE_WRITE, [/etc/redis/sentinel.conf, cache, 10.0.0.2 6379, 2]]
+  - [UNIT_START, redis-sentinel.service]
+  - [UNIT_ENABLE, redis-sentinel.service]
 observed: [cache]

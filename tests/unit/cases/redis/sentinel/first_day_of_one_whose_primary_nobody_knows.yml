@@ -10,4 +10,6 @@ have:
   knows: {}
   passwords: []
   unknown: {cache: why}
-steps: [write /etc/redis/sentinel.conf, start redis-sentinel.service]
+steps:
+  - [FILE_WRITE, /etc/redis/sentinel.conf]
+  - [UNIT_START, redis-sentinel.service]

@@ -1,4 +1,5 @@
 want: {forget: true}
 have: {blocked: {cache: why}, knows: {cache: {replica: [10.0.0.9 6379], sentinel: []}}}
 steps: []
-notes: ['the Sentinel knows a replica 10.0.0.9 6379 of cache, which the inventory lacks']
+notes:
+  - [SENTINEL_UNKNOWN_REPLICA, 10.0.0.9 6379, cache]

@@ -2,6 +2,6 @@ have:
   monitors: {cache: {notification-script: /usr/local/lib/cistern/hook}}
   files: {/usr/local/lib/cistern/hook: {kind: file, text: x, owner: root, group: root, mode: '0755', mtime: 1}}
 steps:
-  - 'restart redis-sentinel.service: cache notification-script: /usr/local/lib/cistern/hook -> ""'
-  - remove /usr/local/lib/cistern/hook
+  - [UNIT_RESTART, redis-sentinel.service, [cache, notification-script, /usr/local/lib/cistern/hook, '""']]
+  - [FILE_REMOVE, /usr/local/lib/cistern/hook]
 phases: [restart, finish]

@@ -4,8 +4,8 @@ want:
     - {path: /etc/x.d/cistern.conf, content: more, owner: root, group: root, mode: '0644', unit: true}
     - {path: /usr/local/lib/cistern/hook, content: x, owner: root, group: root, mode: '0755'}
 steps:
-  - write /etc/x.d/cistern.conf
-  - write /usr/local/lib/cistern/hook
-  - reload units
-  - 'restart redis-sentinel.service: cache notification-script: "" -> /usr/local/lib/cistern/hook, /etc/x.d/cistern.conf'
+  - [FILE_WRITE, /etc/x.d/cistern.conf]
+  - [FILE_WRITE, /usr/local/lib/cistern/hook]
+  - UNIT_DAEMON_RELOAD
+  - [UNIT_RESTART, redis-sentinel.service, [cache, notification-script, '""', /usr/local/lib/cistern/hook], /etc/x.d/cistern.conf]
 phases: [change, restart]

@@ -1,3 +1,4 @@
 have: {monitors: {cache: {auth-user: app}}}
-steps: ['set while running: cache auth-user app -> ""']
+steps:
+  - [SENTINEL_SET_CONFIG, [cache, auth-user, app, '""']]
 observed: [cache]

@@ -1,4 +1,5 @@
 have: {monitors: {mymaster: {quorum: '2', flags: master}}}
-steps: [remove the monitor mymaster]
+steps:
+  - [SENTINEL_REMOVE_MONITOR, mymaster]
 # its servers are not in the inventory
 observed: []

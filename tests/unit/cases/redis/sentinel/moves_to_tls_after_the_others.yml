@@ -25,6 +25,6 @@ have:
   # it would turn replicas back that have moved, and has been given a day for it
   monitors: {cache: {ip: 10.0.0.2, port: "6379", failover-timeout: "86400000"}}
 steps:
-  - 'restart redis-sentinel.service: port: 26379 -> 0, tls-port: "" -> 27379, tls-replication: "" -> yes, announce-port: 26379 -> 27379'
+  - [UNIT_RESTART, redis-sentinel.service, [port, 26379, 0], [tls-port, '""', 27379], [tls-replication, '""', 'yes'], [announce-port, 26379, 27379]]
 phases: [move]
 observed: [cache]

@@ -7,4 +7,5 @@ have:
   unknown: {sessions: why}
   expected: {sessions: {replica: [], sentinel: []}}
 # the other deployment does not wait for it
-steps: ['set while running: cache quorum 2 -> 3']
+steps:
+  - [SENTINEL_SET_CONFIG, [cache, quorum, 2, 3]]

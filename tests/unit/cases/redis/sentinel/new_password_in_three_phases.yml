@@ -1,7 +1,7 @@
 have: {passwords: [0ld], passwords_on_disk: [0ld], own: {sentinel-pass: old}}
 steps:
-  - accept the new password of the Sentinel beside the old one
-  - 'set while running: sentinel-pass (hidden) -> (hidden)'
-  - accept no other password of the Sentinel than the present one
+  - SENTINEL_ADD_PASSWORD
+  - [SENTINEL_SET_CONFIG, [sentinel-pass, (hidden), (hidden)]]
+  - SENTINEL_REMOVE_OLD_PASSWORDS
 phases: [change, rotate, finish]
 observed: []

@@ -1,4 +1,4 @@
 have: {files: {/etc/redis/sentinel.conf: {mode: '0644'}}, unit: {enabled: disabled}}
 steps:
-  - set owner and mode of /etc/redis/sentinel.conf
-  - enable redis-sentinel.service
+  - [FILE_SET_PERMISSIONS, /etc/redis/sentinel.conf]
+  - [UNIT_ENABLE, redis-sentinel.service]

@@ -1,4 +1,5 @@
 have: {ours: false, first: true}
-steps: ['restart redis-sentinel.service: /etc/redis/sentinel.conf was not written by Cistern']
+steps:
+  - [UNIT_RESTART, redis-sentinel.service, /etc/redis/sentinel.conf]
 phases: [restart]
 observed: [cache]

@@ -1,2 +1,2 @@
 want: {deployments: [{name: cache, quorum: 2, auth_pass: 'open"', settings: {}}]}
-refused: redis_password of cache has blanks or quotes
+refused: [SENTINEL_PASSWORD_INVALID_CHARACTER, redis_password, cache]

@@ -1,2 +1,3 @@
 have: {passwords_on_disk: [0ld]}
-steps: [make the Sentinel write /etc/redis/sentinel.conf]
+steps:
+  - [SENTINEL_FLUSH_CONFIG, /etc/redis/sentinel.conf]

@@ -4,7 +4,7 @@ have:
   passwords_on_disk: [0ld]
   own: {sentinel-pass: old}
 steps:
-  - make the Sentinel write /etc/redis/sentinel.conf
-  - 'set while running: sentinel-pass (hidden) -> (hidden)'
-  - accept no other password of the Sentinel than the present one
+  - [SENTINEL_FLUSH_CONFIG, /etc/redis/sentinel.conf]
+  - [SENTINEL_SET_CONFIG, [sentinel-pass, (hidden), (hidden)]]
+  - SENTINEL_REMOVE_OLD_PASSWORDS
 phases: [change, rotate, finish]

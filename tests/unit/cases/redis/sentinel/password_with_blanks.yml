@@ -1,2 +1,2 @@
 want: {password: open sesame}
-refused: redis_sentinel_password has blanks or quotes
+refused: [SENTINEL_PASSWORD_INVALID_CHARACTER, redis_sentinel_password]

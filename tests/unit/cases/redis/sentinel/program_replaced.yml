@@ -1,4 +1,5 @@
-have: {unit: {replaced: its program}}
-steps: ['restart redis-sentinel.service: its program was replaced by an upgrade']
+have: {unit: {replaced: /usr/bin/redis-sentinel}}
+steps:
+  - [UNIT_RESTART, redis-sentinel.service, /usr/bin/redis-sentinel]
 phases: [restart]
 observed: [cache]

@@ -3,7 +3,7 @@ have:
   passwords_on_disk: [0ld]
   settings: {logfile: [/var/log/old.log]}
 steps:
-  - accept the new password of the Sentinel beside the old one
-  - 'restart redis-sentinel.service: logfile: /var/log/old.log -> /var/log/redis/redis-sentinel.log'
-  - accept no other password of the Sentinel than the present one
+  - SENTINEL_ADD_PASSWORD
+  - [UNIT_RESTART, redis-sentinel.service, [logfile, /var/log/old.log, /var/log/redis/redis-sentinel.log]]
+  - SENTINEL_REMOVE_OLD_PASSWORDS
 phases: [change, restart, finish]

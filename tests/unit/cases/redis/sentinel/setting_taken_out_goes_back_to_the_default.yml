@@ -1,2 +1,3 @@
 have: {monitors: {cache: {master-reboot-down-after-period: '5000'}}}
-steps: ['set while running: cache master-reboot-down-after-period 5000 -> 0']
+steps:
+  - [SENTINEL_SET_CONFIG, [cache, master-reboot-down-after-period, 5000, 0]]

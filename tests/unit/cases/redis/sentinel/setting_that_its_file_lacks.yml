@@ -1,3 +1,4 @@
 have: {settings: {logfile: null}}
-steps: ['restart redis-sentinel.service: logfile: "" -> /var/log/redis/redis-sentinel.log']
+steps:
+  - [UNIT_RESTART, redis-sentinel.service, [logfile, '""', /var/log/redis/redis-sentinel.log]]
 phases: [restart]

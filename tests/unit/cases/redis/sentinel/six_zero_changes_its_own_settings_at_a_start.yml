@@ -7,6 +7,6 @@ have:
   settings: {bind: [10.0.0.1, 127.0.0.1]}
   monitors: {cache: {quorum: '1'}}
 steps:
-  - 'set while running: cache quorum 1 -> 2'
-  - 'restart redis-sentinel.service: announce-ip: "" -> 10.0.0.1, requirepass: (hidden) -> (hidden)'
+  - [SENTINEL_SET_CONFIG, [cache, quorum, 1, 2]]
+  - [UNIT_RESTART, redis-sentinel.service, [announce-ip, '""', 10.0.0.1], [requirepass, (hidden), (hidden)]]
 phases: [change, restart]

@@ -1,3 +1,3 @@
 want: {conf: {content: "sentinel resolve-hostnames yes\n"}}
 have: {version: 6.0.16, running_version: 6.0.16}
-refused: cannot watch hosts by name
+refused: [SENTINEL_HOSTNAMES_UNSUPPORTED, 6.0.16, redis_address]

@@ -5,6 +5,8 @@ have:
   running_version: 6.0.16
   own: {sentinel-pass: ''}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
-steps: ['restart redis-sentinel.service: version: 6.0.16 -> 7.0.15']
+steps:
+  - [UNIT_RESTART, redis-sentinel.service, [version, 6.0.16, 7.0.15]]
 phases: [restart]
-notes: ['a Sentinel of Redis 6.0.16 has no users: no login for cistern-exporter']
+notes:
+  - [SENTINEL_ACL_UNSUPPORTED, 6.0.16, cistern-exporter]

@@ -1,3 +1,3 @@
 want: {conf: {content: "port 26379\nlogfile \"\"\n"}}
 have: {version: 6.0.16, running_version: 6.0.16, monitors: {cache: {auth-pass: old}}}
-refused: writes redis_password of cache into its log when it is told
+refused: [SENTINEL_LOG_FILE_REQUIRED, redis_password, cache, redis_sentinel_log_file]

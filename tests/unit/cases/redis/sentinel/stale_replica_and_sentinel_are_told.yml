@@ -1,5 +1,5 @@
 have: {knows: {cache: {replica: [10.0.0.2 6379, 10.0.0.9 6379], sentinel: [10.0.0.2 26379, 10.0.0.9 26379]}}}
 steps: []
 notes:
-  - the Sentinel knows a replica 10.0.0.9 6379 of cache, which the inventory lacks
-  - the Sentinel knows a Sentinel 10.0.0.9 26379 of cache, which the inventory lacks
+  - [SENTINEL_UNKNOWN_REPLICA, 10.0.0.9 6379, cache]
+  - [SENTINEL_UNKNOWN_PEER, 10.0.0.9 26379, cache]

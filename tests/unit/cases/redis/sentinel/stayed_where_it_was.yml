@@ -2,5 +2,5 @@
 have:
   monitors: {cache: {failover-timeout: "86400000"}}
 steps:
-  - "set while running: cache failover-timeout 86400000 -> 60000"
+  - [SENTINEL_SET_CONFIG, [cache, failover-timeout, 86400000, 60000]]
 observed: [cache]

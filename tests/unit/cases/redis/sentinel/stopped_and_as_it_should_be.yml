@@ -1,2 +1,3 @@
 have: {unit: {active: inactive}, running_version: null}
-steps: [start redis-sentinel.service]
+steps:
+  - [UNIT_START, redis-sentinel.service]

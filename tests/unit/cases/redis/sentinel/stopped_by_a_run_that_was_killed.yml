@@ -5,7 +5,7 @@ have:
   passwords: [0ld]
   monitors: {cache: {quorum: '1'}}
 steps:
-  - 'edit /etc/redis/sentinel.conf: port: 26380 -> 26379, requirepass: (hidden) -> (hidden)'
-  - start redis-sentinel.service
-  - 'set while running: cache quorum 1 -> 2'
+  - [SENTINEL_EDIT_CONFIG, /etc/redis/sentinel.conf, [port, 26380, 26379], [requirepass, (hidden), (hidden)]]
+  - [UNIT_START, redis-sentinel.service]
+  - [SENTINEL_SET_CONFIG, [cache, quorum, 1, 2]]
 observed: [cache]

@@ -1,3 +1,4 @@
 have: {files: {/etc/x.d/cistern.conf: {mtime: 201}}}
-steps: ['restart redis-sentinel.service: /etc/x.d/cistern.conf']
+steps:
+  - [UNIT_RESTART, redis-sentinel.service, /etc/x.d/cistern.conf]
 phases: [restart]

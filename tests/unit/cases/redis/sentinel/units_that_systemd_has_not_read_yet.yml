@@ -1,2 +1,3 @@
 have: {unit: {reload: true}}
-steps: [reload units]
+steps:
+  - UNIT_DAEMON_RELOAD

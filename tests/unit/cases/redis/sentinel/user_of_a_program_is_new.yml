@@ -1,2 +1,3 @@
 have: {users: {user cistern-exporter: '#1 +ping on'}, users_on_disk: false}
-steps: [set the user cistern-exporter while running]
+steps:
+  - [ACL_SET_USER, cistern-exporter]

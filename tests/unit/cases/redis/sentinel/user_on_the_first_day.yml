@@ -4,7 +4,7 @@ have:
   no_password: [cistern-exporter]
   users: {user cistern-exporter: '+ping on (without a password)'}
 steps:
-  - make the password of the user cistern-exporter
-  - 'write /etc/redis/sentinel.conf: monitor cache at 10.0.0.2 6379, quorum 2'
-  - start redis-sentinel.service
-  - set the user cistern-exporter while running
+  - [ACL_GENERATE_PASSWORD, cistern-exporter]
+  - [FILE_WRITE, [/etc/redis/sentinel.conf, cache, 10.0.0.2 6379, 2]]
+  - [UNIT_START, redis-sentinel.service]
+  - [ACL_SET_USER, cistern-exporter]

@@ -1,2 +1,3 @@
 have: {users: {user cistern-exporter: '#1 +ping on'}, users_running: {user cistern-exporter: '#1 +ping on'}, users_on_disk: false}
-steps: [make the Sentinel write /etc/redis/sentinel.conf]
+steps:
+  - [SENTINEL_FLUSH_CONFIG, /etc/redis/sentinel.conf]

@@ -1,2 +1,3 @@
 have: {users: {user cistern-exporter: ''}, users_running: {user cistern-exporter: '#1 +ping on'}, users_on_disk: false}
-steps: [remove the user cistern-exporter]
+steps:
+  - [ACL_REMOVE_USER, cistern-exporter]

@@ -1,8 +1,8 @@
 have: {nodes: {r3: {priority: 10}}}
 steps:
-  - pause writes at redis1
-  - wait until redis2, redis3 have every write
-  - fail over to the best of redis3, redis2
-  - make redis1 a replica of the new primary
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]
+  - [SWITCHOVER_START_FAILOVER, [redis3, redis2]]
+  - [SWITCHOVER_ATTACH_REPLICA, redis1]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

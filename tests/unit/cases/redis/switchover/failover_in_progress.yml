@@ -1,2 +1,3 @@
-have: {primary: null, settled: false, why: a failover of cache is in progress}
-refused: a failover of cache is in progress; run again when it is over
+have: {primary: null, settled: false, why: '[SENTINEL_FAILOVER_IN_PROGRESS] cache'}
+refused:
+  - [SENTINEL_FAILOVER_IN_PROGRESS, cache]

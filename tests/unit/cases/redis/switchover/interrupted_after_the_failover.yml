@@ -7,7 +7,7 @@ have:
     r2: {role: primary, of: null, history: [b, a]}
     r3: {of: r2, history: [b, a], priority: 1000100}
 steps:
-  - make redis1 a replica of redis2
-  - set repl-ping-replica-period of redis1 back to 10
-  - set replica-priority of redis3 back to 100
-  - wait until every instance is in line
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis2]]
+  - [SWITCHOVER_RESTORE_SETTING, repl-ping-replica-period, redis1, 10]
+  - [SWITCHOVER_RESTORE_PRIORITY, redis3, 100]
+  - SWITCHOVER_WAIT_FOR_SYNC

@@ -8,11 +8,11 @@ have:
     r3: {of: r2, history: [b, a], offset: 9000000, priority: 10}
   sentinels: {s3: {primary: r2, knows: {r3: {flags: [slave]}}}}
 steps:
-  - set repl-ping-replica-period of redis1 back to 10
-  - wait until every instance is in line
-  - pause writes at redis2
-  - wait until redis1, redis3 have every write
-  - fail over to redis3
-  - make redis2 a replica of redis3
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_RESTORE_SETTING, repl-ping-replica-period, redis1, 10]
+  - SWITCHOVER_WAIT_FOR_SYNC
+  - [SWITCHOVER_PAUSE_WRITES, redis2]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, [redis1, redis3]]
+  - [SWITCHOVER_START_FAILOVER, redis3]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis2, redis3]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

@@ -2,9 +2,9 @@
 want: {target: r2}
 have: {nodes: {r3: {priority: 0}}}
 steps:
-  - pause writes at redis1
-  - wait until redis2 has every write
-  - fail over to redis2
-  - make redis1 a replica of redis2
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]
+  - [SWITCHOVER_START_FAILOVER, redis2]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis2]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

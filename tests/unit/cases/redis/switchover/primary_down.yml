@@ -1,2 +1,3 @@
 have: {nodes: {r1: {answers: false, why: no route}}}
-refused: the primary redis1 does not answer as such
+refused:
+  - [REDIS_PRIMARY_UNAVAILABLE, redis1]

@@ -1,9 +1,9 @@
 # its pause holds writes that would be acknowledged after the switchover
 have: {nodes: {r1: {version: 6.0.16}}}
 steps:
-  - refuse writes at redis1
-  - wait until redis2, redis3 have every write
-  - fail over to the best of redis2, redis3
-  - make redis1 a replica of the new primary
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_REJECT_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]
+  - [SWITCHOVER_START_FAILOVER, [redis2, redis3]]
+  - [SWITCHOVER_ATTACH_REPLICA, redis1]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

@@ -1,2 +1,3 @@
 have: {nodes: {r1: {offset: 9000000}, r2: {offset: 9000000}}}
-refused: redis3 is 8999900 bytes behind redis1
+refused:
+  - [REDIS_REPLICA_LAGGING, [redis3, 8999900, redis1]]

@@ -1,2 +1,3 @@
 have: {nodes: {r3: {loading: true}}}
-refused: redis3 still loads its data
+refused:
+  - [REDIS_REPLICA_LOADING, redis3]

@@ -1,2 +1,3 @@
 have: {nodes: {r3: {link: false}}}
-refused: redis3 has no link to its primary redis1
+refused:
+  - [REDIS_REPLICA_LINK_DOWN, [redis3, redis1]]

@@ -2,10 +2,10 @@
 want: {deployment: {mode: replication, sentinels: []}}
 have: {sentinels: {}}
 steps:
-  - pause writes at redis1
-  - wait until redis2 has every write
-  - make redis2 primary
-  - make redis1 a replica of redis2
-  - make redis3 a replica of redis2
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]
+  - [SWITCHOVER_PROMOTE_REPLICA, redis2]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis2]]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis3, redis2]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

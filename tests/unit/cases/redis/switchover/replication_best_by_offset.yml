@@ -1,10 +1,10 @@
 want: {deployment: {mode: replication, sentinels: []}}
 have: {sentinels: {}, nodes: {r3: {offset: 110}}}
 steps:
-  - pause writes at redis1
-  - wait until redis3 has every write
-  - make redis3 primary
-  - make redis1 a replica of redis3
-  - make redis2 a replica of redis3
-  - let writes go on
-  - wait until every instance is in line
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, redis3]
+  - [SWITCHOVER_PROMOTE_REPLICA, redis3]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis3]]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis2, redis3]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

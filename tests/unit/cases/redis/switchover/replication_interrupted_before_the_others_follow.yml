@@ -6,4 +6,6 @@ have:
     r1: {role: replica, of: r2, history: [b, a]}
     r2: {role: primary, of: null, history: [b, a]}
     r3: {of: r1}
-steps: [make redis3 a replica of redis2, wait until every instance is in line]
+steps:
+  - [SWITCHOVER_ATTACH_REPLICA, [redis3, redis2]]
+  - SWITCHOVER_WAIT_FOR_SYNC

@@ -1,2 +1,6 @@
 have: {sentinels: {s1: {tilt: true}, s2: {tilt: true}, s3: {tilt: true}}}
-refused: the Sentinel of redis3 is in TILT mode, since its clock or its machine stood still, and acts again in 30 s
+refused:
+  - SWITCHOVER_NO_USABLE_SENTINEL
+  - [SENTINEL_TILT_MODE, redis3]
+  - [SENTINEL_TILT_MODE, redis2]
+  - [SENTINEL_TILT_MODE, redis1]

@@ -1,2 +1,3 @@
 want: {target: 192.0.2.99 6379}
-refused: "192.0.2.99 6379 is no instance of cache; these are: redis1, redis2, redis3"
+refused:
+  - [SWITCHOVER_UNKNOWN_TARGET, 192.0.2.99 6379, cache, [redis1, redis2, redis3]]

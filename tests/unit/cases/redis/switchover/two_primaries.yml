@@ -1,2 +1,3 @@
-have: {primary: null, why: 'cache has more than one primary with replicas: redis1 and redis2'}
-refused: cache has more than one primary with replicas
+have: {primary: null, why: '[REDIS_MULTIPLE_PRIMARIES] cache: redis1 and redis2'}
+refused:
+  - [REDIS_MULTIPLE_PRIMARIES, cache, redis1, redis2]

@@ -1,2 +1,3 @@
-have: {primary: 192.0.2.99 6379, why: 'the Sentinels of cache name 192.0.2.99 6379, which the inventory lacks'}
-refused: which the inventory lacks
+have: {primary: 192.0.2.99 6379, why: '[SENTINEL_PRIMARY_NOT_IN_INVENTORY] cache: 192.0.2.99 6379'}
+refused:
+  - [SENTINEL_PRIMARY_NOT_IN_INVENTORY, cache, 192.0.2.99 6379]
