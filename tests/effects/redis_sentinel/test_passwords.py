@@ -94,4 +94,4 @@ def test_rotation_rejects_no_client(playbook, everyone, sentinels, app_hosts):
 
     refused = rotate({}, fails=True)
     assert refused.changed == 0
-    assert Message("REDIS_ROTATION_NOT_NEEDED", "cache") in refused.messages
+    assert Message("REDIS_ROTATION_PASSWORD_UNCHANGED", "cache") in refused.messages

@@ -1,0 +1,88 @@
+"""Configuration follows the primary that the Sentinels elected, not the inventory's initial primary."""
+
+import time
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from local_host import ModuleFailed
+from local_sentinel import SentinelDeployment
+from messages import Message, raises
+from waiting import wait_for
+
+
+@pytest.fixture(scope="module")
+def deployment(module_network):
+    # After a split vote, Sentinel waits twice the failover timeout before the next election.
+    timeouts = {"down-after-milliseconds": 3000, "failover-timeout": 10000}
+    return SentinelDeployment(module_network, redis_sentinel_config=timeouts).converge()
+
+
+@pytest.fixture
+def cache(deployment):
+    return deployment.wait_until_healthy()
+
+
+def test_keeps_new_primary_after_failover(cache):
+    old = cache.primary
+    with cache.create_load() as load:
+        load.wait_steady()
+        old.service.kill()
+        killed_at = time.monotonic()
+        wait_for(lambda: old.address not in cache.read_monitor_values("ip"), 120)
+        new = cache.primary
+        load.wait_steady()
+        old.service.start()
+        for phase in ("change", "join"):
+            assert cache.configure(phase)[cache.instances.index(new)]["steps"] == []
+        load.wait_steady()
+    assert cache.primary is new and old.is_replica_of(new)
+    # Replication is asynchronous, so writes from before the crash may be lost.
+    assert [write for write in load.verify() if write.sent >= killed_at] == []
+    cache.wait_until_healthy().assert_unchanged()
+
+    for sentinel in cache.sentinels:
+        sentinel.service.restart()
+    cache.wait_until_healthy().assert_unchanged()
+    assert cache.read_monitor_values("ip") == {new.address}
+
+
+def test_added_instance_follows_current_primary_until_removed(cache):
+    if cache.primary is cache.instances[0]:
+        cache.switch_over()
+    added = cache.add_instance()
+    cache.sentinels.pop()  # The new host runs no Sentinel.
+    added.configure()
+    added.configure("join")
+    assert added.is_replica_of(cache.primary)
+    cache.wait_until_healthy()
+
+    cache.instances.remove(added)
+    arguments = {
+        "unit": added.unit,
+        "conf": str(added.config_file),
+        "deployment": {**cache.describe(), "me": added.endpoint},
+        "password": added.password,
+        "sentinel_password": cache.sentinels[0].password,
+    }
+    assert Message("UNIT_STOP", added.unit) in added.host.run("redis_remove", arguments)["steps"]
+    assert not added.service.pid and not added.config_file.exists()
+    for result in cache.configure_sentinels("forget"):
+        assert result["steps"] == [Message("SENTINEL_RESET_MONITOR", added.endpoint, "cache")]
+    assert cache.read_monitor_values("num-slaves") == {"2"}
+
+
+def test_changes_nothing_while_failover_lacks_quorum(cache, monkeypatch):
+    settle = topology.settle
+    monkeypatch.setattr(topology, "settle", lambda look, deployment, *_, **__: settle(look, deployment, seconds=0))
+    primary, replicas = cache.primary, cache.replicas
+    pids = [replica.service.pid for replica in replicas]
+    for sentinel in cache.sentinels[1:]:
+        sentinel.service.kill()
+    try:
+        with primary.service.frozen(), raises(ModuleFailed, "SENTINEL_FAILOVER_PENDING", primary.name, "cache"):
+            replicas[0].configure()
+    finally:
+        for sentinel in cache.sentinels:
+            sentinel.service.start()
+    assert [replica.service.pid for replica in replicas] == pids
+    assert cache.wait_until_healthy().primary is primary

@@ -1,0 +1,197 @@
+"""The redis_sentinel module changes running Sentinels, and restarts them only when a setting requires it.
+
+The tests share one deployment. A change that was applied stays in its inventory.
+"""
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove
+from local_host import ModuleFailed
+from local_sentinel import SentinelDeployment
+from messages import Message, codes_in, raises
+from sentinel_health import QuorumProbe, read_monitors
+
+UNIT = "redis-sentinel.service"
+
+
+@pytest.fixture(scope="module")
+def deployment(module_network):
+    return SentinelDeployment(module_network).converge()
+
+
+@pytest.fixture
+def cache(deployment):
+    return deployment.wait_until_healthy()
+
+
+def read_pids(cache):
+    return [sentinel.service.pid for sentinel in cache.sentinels]
+
+
+def read_ids(cache):
+    return [sentinel.call("SENTINEL", "MYID") for sentinel in cache.sentinels]
+
+
+def check_and_apply(cache, phase="change"):
+    """Run a phase, assert that check mode predicted it, and return each Sentinel's steps."""
+    planned = [result["steps"] for result in cache.configure_sentinels(phase, check=True)]
+    assert [result["steps"] for result in cache.configure_sentinels(phase)] == planned
+    return planned
+
+
+def assert_change_survives_restart(cache):
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+    for sentinel in cache.sentinels:
+        sentinel.service.restart()
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_repairs_manual_changes(cache):
+    pids, [quorum] = read_pids(cache), cache.read_monitor_values("quorum")
+    for sentinel in cache.sentinels:
+        sentinel.call("SENTINEL", "SET", "cache", "quorum", 1, "auth-pass", "somebody's")
+        sentinel.call("SENTINEL", "CONFIG", "SET", "announce-port", 7)
+    steps = [
+        Message("SENTINEL_SET_CONFIG", ["announce-port", 7, cache.sentinels[0].port]),
+        Message("SENTINEL_SET_CONFIG", ["quorum", 1, quorum], ["auth-pass", "(hidden)", "(hidden)"]),
+    ]
+    assert check_and_apply(cache) == [steps] * 3
+    assert cache.read_monitor_values("quorum") == {quorum}
+    assert read_pids(cache) == pids
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_removes_only_undeclared_monitor(cache):
+    pids, ids = read_pids(cache), read_ids(cache)
+    for sentinel in cache.sentinels:
+        sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
+    assert check_and_apply(cache) == [[Message("SENTINEL_REMOVE_MONITOR", "old")]] * 3
+    assert [list(read_monitors(sentinel.client())) for sentinel in cache.sentinels] == [["cache"]] * 3
+    assert (read_pids(cache), read_ids(cache)) == (pids, ids)
+
+
+def test_keeps_quorum_while_sentinel_password_changes(cache):
+    pids, old, new = read_pids(cache), cache.sentinels[0].password, r"another\one#of$the%Sentinels{}ä|=!"
+    cache.variables["redis_sentinel_password"] = new
+    clients = {each.name: [each.client(password=old), each.client(password=new)] for each in cache.sentinels}
+    with QuorumProbe(clients, ["cache"]) as probe:
+        assert check_and_apply(cache) == [[Message("SENTINEL_ADD_PASSWORD")]] * 3
+        assert check_and_apply(cache, "rotate") == [[Message("SENTINEL_SET_CONFIG", "sentinel-pass")]] * 3
+        assert check_and_apply(cache, "finish") == [[Message("SENTINEL_REMOVE_OLD_PASSWORDS")]] * 3
+    assert probe.checks > 0 and probe.failures == []
+    assert read_pids(cache) == pids
+    for sentinel in cache.sentinels:
+        with pytest.raises(redis.AuthenticationError):
+            sentinel.client(password=old).ping()
+    assert_change_survives_restart(cache)
+
+
+def test_rejects_password_that_would_corrupt_config_file(cache, monkeypatch):
+    monkeypatch.setitem(cache.variables, "redis_sentinel_password", 'with spaces and "quotes"')
+    sentinel = cache.sentinels[0]
+    content = sentinel.config_file.read_text()
+    with raises(ModuleFailed, "SENTINEL_PASSWORD_INVALID_CHARACTER", "redis_sentinel_password"):
+        sentinel.configure()
+    assert sentinel.config_file.read_text() == content
+
+
+def test_uses_new_instance_password_only_after_instances_accept_it(cache):
+    pids, old, new = read_pids(cache), cache.primary.password, r"another\one#of$the%instances{}ä|=!"
+    cache.variables["redis_password"] = new
+    for sentinel in cache.sentinels:
+        with raises(ModuleFailed, "SENTINEL_AUTH_PASS_REJECTED", "cache", "--limit"):
+            sentinel.configure()
+        assert f"auth-pass cache {old}" in sentinel.config_file.read_text()
+
+    cache.configure()
+    assert check_and_apply(cache) == [[Message("SENTINEL_SET_CONFIG", "cache", "auth-pass")]] * 3
+    assert read_pids(cache) == pids
+    assert_change_survives_restart(cache)
+    cache.assert_unchanged()
+
+
+def test_port_change_waits_for_restart_phase(cache):
+    pids, ids, old = read_pids(cache), read_ids(cache), cache.sentinels[0].port
+    cache.variables["redis_sentinel_port"] = new = old + 1
+    reasons = ["port", old, new, "announce-port", old, new]
+    for result in cache.configure_sentinels():
+        assert result["pending"] == [Message("SENTINEL_RESTART_PENDING", UNIT, reasons)]
+    assert read_pids(cache) == pids
+
+    assert check_and_apply(cache, "restart") == [[Message("UNIT_RESTART", UNIT, reasons)]] * 3
+    assert set(read_pids(cache)).isdisjoint(pids)
+    assert read_ids(cache) == ids
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_completes_restart_interrupted_after_stop(cache):
+    ids, stopped = read_ids(cache), cache.sentinels[0]
+    stopped.service.stop()
+    cache.variables["redis_sentinel_port"] += 1
+    assert codes_in(stopped.configure()["steps"]) == ["SENTINEL_EDIT_CONFIG", "UNIT_START"]
+    cache.configure_sentinels("restart")
+    assert read_ids(cache) == ids
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_failed_restart_restores_previous_configuration(cache, monkeypatch):
+    ids, sentinel = read_ids(cache), cache.sentinels[0]
+    old, occupied = sentinel.port, cache.instances[0].port
+    with monkeypatch.context() as patch:
+        patch.setitem(sentinel.variables, "redis_sentinel_port", occupied)
+        with raises(ModuleFailed, "UNIT_SYSTEMCTL_FAILED", UNIT, ["port", old, occupied]):
+            sentinel.configure("restart")
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+    assert read_ids(cache) == ids
+
+
+def test_adding_and_removing_hooks_is_idempotent(cache, tmp_path):
+    script = tmp_path / "hook"
+    script.write_text("#!/bin/sh\n")
+    for source in (str(script), ""):
+        cache.variables.update(redis_sentinel_notification_script=source, redis_sentinel_reconfig_script=source)
+        cache.configure_sentinels()
+        restart = Message("UNIT_RESTART", "notification-script", "client-reconfig-script")
+        assert check_and_apply(cache, "restart") == [[restart]] * 3
+        cache.configure_sentinels("finish")
+        cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_adopts_unmanaged_config_file_and_keeps_copy(cache):
+    ids, sentinel = read_ids(cache), cache.sentinels[0]
+    sentinel.service.stop()
+    lines = [line for line in sentinel.config_file.read_text().splitlines() if "Cistern" not in line]
+    sentinel.config_file.write_text("\n".join([*lines, f"sentinel monitor mine {sentinel.address} 6400 1\n"]))
+    sentinel.service.start()
+
+    assert sentinel.configure()["steps"] == [Message("SENTINEL_REMOVE_MONITOR", "mine")]
+    assert sentinel.configure("restart")["steps"] == [Message("UNIT_RESTART", UNIT, sentinel.config_file)]
+    assert "sentinel monitor cache" in sentinel.config_file.with_suffix(".conf.before-cistern").read_text()
+    assert read_ids(cache) == ids
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_verification_fails_when_peers_are_unreachable(cache, monkeypatch):
+    check_connections = prove.prove
+    monkeypatch.setattr(prove, "prove", lambda connections: check_connections(connections, 0))
+    sentinel, *peers = cache.sentinels
+    for peer in peers:
+        peer.service.stop()
+    try:
+        with raises(ModuleFailed, "REDIS_CONNECTION_CHECK_FAILED", *([peer.address, peer.port] for peer in peers)):
+            sentinel.configure("prove")
+    finally:
+        for peer in peers:
+            peer.service.start()
+
+
+def test_sets_monitor_options_live(cache):
+    pids = read_pids(cache)
+    options = {"down-after-milliseconds": 7000, "failover-timeout": 90000, "parallel-syncs": 2}
+    cache.variables.update(redis_sentinel_quorum=3, redis_sentinel_config=options)
+    step = Message("SENTINEL_SET_CONFIG", "cache", ["quorum", 2, 3], ["down-after-milliseconds", 5000, 7000])
+    assert check_and_apply(cache) == [[step]] * 3
+    assert read_pids(cache) == pids
+    assert_change_survives_restart(cache)
+    for option, value in {"quorum": 3, **options}.items():
+        assert cache.read_monitor_values(option) == {str(value)}

@@ -1,0 +1,127 @@
+"""A planned switchover loses no acknowledged write. tests/drill limits the duration of the write pause."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch
+from local_host import PLUGINS, ModuleFailed
+from local_sentinel import SentinelDeployment
+from messages import Message, raises
+
+TEMPORARY_SETTINGS = ("replica-priority", "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period")
+# Runs the module and kills it when it reaches the method of Run that the first argument names.
+KILLED_SWITCHOVER = f"""
+import json, signal, sys
+from local_host import run_module
+from {PLUGINS}.module_utils.redis.switchover.apply import Run
+setattr(Run, sys.argv[1], lambda *_: signal.raise_signal(signal.SIGKILL))
+run_module("redis_failover", json.load(sys.stdin))
+"""
+
+
+@pytest.fixture(scope="module")
+def deployment(module_network):
+    return SentinelDeployment(module_network, redis_default_user=False).converge()
+
+
+@pytest.fixture
+def cache(deployment):
+    return deployment.wait_until_healthy()
+
+
+def read_settings(cache):
+    return [[instance.get_config(name) for name in TEMPORARY_SETTINGS] for instance in cache.instances]
+
+
+@pytest.mark.parametrize("has_target", [True, False], ids=["chosen_replica", "best_replica"])
+def test_loses_no_writes(cache, has_target):
+    settings, replicas = read_settings(cache), cache.replicas
+    target = replicas[-1] if has_target else None
+    with cache.create_load() as load:
+        load.wait_steady()
+        result = cache.switch_over(target)
+        load.wait_steady()
+    assert load.verify() == []
+    assert result["changed"] and result["primary"] == cache.primary.name
+    assert cache.primary in ([target] if target else replicas)
+    assert read_settings(cache) == settings
+    cache.assert_unchanged()
+
+
+def test_current_primary_as_target_changes_nothing(cache):
+    assert not cache.switch_over(cache.primary)["changed"]
+
+
+def test_check_mode_only_reports_steps(cache):
+    primary, target, settings = cache.primary, cache.replicas[0], read_settings(cache)
+    assert Message("SWITCHOVER_START_FAILOVER", target.name) in cache.switch_over(target, check=True)["steps"]
+    assert cache.primary is primary
+    assert read_settings(cache) == settings
+
+
+def test_refuses_while_replica_is_down(cache):
+    primary, (target, stopped) = cache.primary, cache.replicas
+    stopped.service.kill()
+    try:
+        with cache.create_load() as load:
+            load.wait_steady()
+            with raises(ModuleFailed, "REDIS_REPLICA_UNREACHABLE", stopped.name):
+                cache.switch_over(target)
+            load.wait_steady()
+    finally:
+        stopped.service.start()
+    assert load.verify() == []
+    assert cache.primary is primary
+
+
+def test_rolls_back_when_target_hangs(cache):
+    primary, target, settings = cache.primary, cache.replicas[0], read_settings(cache)
+
+    def freeze_during_pause(step):
+        if step == Message("SWITCHOVER_PAUSE_WRITES"):
+            target.service.freeze()
+
+    with cache.create_load() as load:
+        load.wait_steady()
+        try:
+            with primary.host.activated(), raises(Failed, "SWITCHOVER_PRIMARY_UNCHANGED"):
+                switch(
+                    cache.describe(),
+                    [primary.password],
+                    cache.sentinels[0].password,
+                    target.endpoint,
+                    freeze_during_pause,
+                )
+        finally:
+            target.service.thaw()
+        load.wait_steady()
+    assert load.verify() == []
+    assert cache.primary is primary
+    assert read_settings(cache) == settings
+    assert not cache.switch_over(primary)["changed"]
+
+
+@pytest.mark.parametrize("method", ["_outcome", "follow"], ids=["before_promotion", "after_promotion"])
+def test_next_run_completes_killed_switchover(cache, method):
+    target, settings = cache.replicas[0], read_settings(cache)
+    with cache.create_load() as load:
+        load.wait_steady()
+        killed = subprocess.run(
+            [sys.executable, "-c", KILLED_SWITCHOVER, method],
+            input=json.dumps(cache.switchover_arguments(target)).encode(),
+            env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
+            timeout=120,
+            check=False,
+        )
+        assert killed.returncode == -signal.SIGKILL
+        assert cache.switch_over(target)["changed"]
+        load.wait_steady()
+    assert load.verify() == []
+    assert cache.primary is target
+    assert read_settings(cache) == settings
+    cache.assert_unchanged()
