@@ -7,6 +7,7 @@ declaration.
 """
 
 import time
+from pathlib import Path
 
 import faults
 from event import NO_GAP, SWITCHOVER, Events, failover
@@ -45,6 +46,15 @@ def rolling_restart(cache):
     cache.verb("redis_restart")
     left = set(cache.nodes) - cache.restarted_since(before)
     assert not left, f"not restarted: {', '.join(sorted(left))}"
+
+
+@event("replica-added", "a replica added and removed again", lost=0, gap=NO_GAP)
+def add_and_remove_replica(cache):
+    options = [*cache.options, "--inventory", str(Path(cache.playbook.inventory).with_name("joined.yml"))]
+    cache.playbook.run(options=options)
+    cache.playbook.run({"redis_remove": "redis4"}, options, name="redis_remove")
+    # Remove the host from the firewall rules and backup jobs of the others.
+    cache.run()
 
 
 @event("primary-killed", "primary killed (SIGKILL), started again by systemd", lost=None, gap=failover)
