@@ -34,7 +34,7 @@ class SentinelDeployment(Deployment):
     def assert_unchanged(self):
         """Assert that configuring the instances and Sentinels again changes nothing."""
         for result in self.configure() + self.configure("join"):
-            assert not result["changed"] and not result["pending"], result
+            assert not result["changed"] and not result.get("pending"), result
         self.assert_sentinels_unchanged()
 
     def read_monitor_values(self, option):

@@ -33,7 +33,7 @@ def test_keeps_new_primary_after_failover(cache):
         load.wait_steady()
         old.service.start()
         for phase in ("change", "join"):
-            assert cache.configure(phase)[cache.instances.index(new)]["steps"] == []
+            assert not cache.configure(phase)[cache.instances.index(new)]["changed"]
         load.wait_steady()
     assert cache.primary is new and old.is_replica_of(new)
     # Replication is asynchronous, so writes from before the crash may be lost.
