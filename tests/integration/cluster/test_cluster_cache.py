@@ -13,7 +13,7 @@ OTHER_KEYS = {b"{}", b"{}x", b"a{}{b}", b"\xff{\x00}\n", b"message:1:2", b"unrea
 
 
 def all_keys(cluster):
-    return {key for node in cluster.primaries() for key in node.client(decode_responses=False).keys()}
+    return {key for node in cluster.primaries() for key in node.client(decode_responses=False).scan_iter(count=1000)}
 
 
 def migrate_partially(cluster, keys):
