@@ -12,6 +12,7 @@ import typing
 
 from ..host.endpoint import Endpoint
 from . import local_client as connection
+from . import trust
 from .cluster import nodes as cluster_nodes
 from .local_client import redis
 
@@ -113,8 +114,11 @@ def sync_probe(password, user=None):
 
 def answers(node):
     """Whether a server answers there, be it that it refuses a stranger."""
+    address, port = node["address"], int(node["port"])
+    ca_file = trust.authorities(address, port)
     try:
-        with socket.create_connection((node["address"], int(node["port"])), timeout=SECONDS) as link:
+        plain = socket.create_connection((address, port), timeout=SECONDS)
+        with plain, trust.encrypted(plain, address, ca_file) if ca_file else plain as link:
             link.settimeout(SECONDS)
             link.sendall(b"PING\r\n")
             return link.recv(64).startswith((b"+PONG", b"-NOAUTH"))

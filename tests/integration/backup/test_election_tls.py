@@ -1,0 +1,30 @@
+"""Backups and cache scans select exactly one instance of a deployment that uses TLS."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.election import elect, sync_probe
+from certificates import Authority
+from local_redis import PASSWORD, start_replica, start_server
+
+TLS_PORT = 7479
+
+
+@pytest.mark.parametrize("has_password", [True, False])
+def test_selects_only_the_first_replica(network, tmp_path, has_password):
+    authority = Authority.unknown()
+    files = authority.certificate_for(tmp_path / "server")
+    tls = {
+        "tls-port": TLS_PORT,
+        "tls-auth-clients": "no",
+        "tls-cert-file": files["sslcert"],
+        "tls-key-file": files["sslkey"],
+    }
+    primary = start_server(network)
+    replicas = [start_replica(network, primary, tls) for _ in range(2)]
+    nodes = [primary.member, *({**replica.member, "port": TLS_PORT} for replica in replicas)]
+    trusted = primary.host.make_directory("/etc/ssl/cistern-redis/cache")
+    (trusted / "ca.crt").write_text(authority.pem())
+    (trusted / "endpoints").write_text("".join(f"{replica.address} {TLS_PORT}\n" for replica in replicas))
+    probe = sync_probe(PASSWORD) if has_password else None
+    with primary.host.activated():
+        selected = [elect(replica.call("INFO", "replication"), replica.name, nodes, probe).mine for replica in replicas]
+    assert selected == [True, False]
