@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""How fast a family is filled from a file: `python bench/warm.py --host HOST`, against any server whose keys may go.
+"""Measure cache warming from a file, and fail below the throughput limit: `python bench/warm.py [--host HOST]`.
 
+Without --host, a temporary server is started.
 The password comes from REDISCLI_AUTH. The keys of the family bench_warm are dropped before and after.
 """
 
@@ -12,11 +13,14 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
+sys.path[:0] = [str(Path(__file__).resolve().parents[1] / name) for name in ("collections", "tests/support")]
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job  # noqa: E402 - as above
+from local_host import LocalNetwork  # noqa: E402 - as above
+from local_redis import start_server  # noqa: E402 - as above
 
 FAMILY = {"key": "bench_warm:{user_id}", "type": "string", "ttl": 1800, "jitter": 10}
+MIN_KEYS_PER_CPU_SECOND = 50_000
 
 
 def lines(path, count):
@@ -34,6 +38,8 @@ def fill(job, folder, what):
     assert report["state"] == "done", report
     print(f"{what}: {done} keys in {seconds:.1f} s, {done / seconds:,.0f} a second; {of_it:.1f} s of a core, ", end="")
     print(f"{done / of_it:,.0f} a second of it")
+    if done / of_it < MIN_KEYS_PER_CPU_SECOND:
+        sys.exit(f"Throughput is below the limit of {MIN_KEYS_PER_CPU_SECOND:,} keys per CPU second.")
 
 
 def drop(job, count):
@@ -44,11 +50,11 @@ def drop(job, count):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--host", default="127.0.0.1")
+    parser.add_argument("--host")
     parser.add_argument("--port", type=int, default=6379)
     parser.add_argument("--lines", type=int, default=1_000_000)
     told = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="cistern-bench-") as folder:
+    with tempfile.TemporaryDirectory(prefix="cistern-bench-") as folder, LocalNetwork() as network:
         path = os.path.join(folder, "rows.jsonl")
         lines(path, told.lines)
         job = {
@@ -60,6 +66,9 @@ def main():
             "rate": 0,
             "memory": 0.9,
         }
+        if not job["host"]:
+            server = start_server(network)
+            job.update(host=server.address, port=server.port, password=server.password)
         drop(job, told.lines)
         try:
             fill(job, folder, "an empty server")

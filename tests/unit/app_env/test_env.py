@@ -3,6 +3,7 @@
 import datetime
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -17,6 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from env_values import VALUES
+from messages import Message, codes_in, messages_in, raises
 
 ROOT = Path(__file__).resolve().parents[3]
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
@@ -112,7 +114,7 @@ def test_a_backslash_at_the_end_is_kept_away_from_the_quote():
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
 def test_what_cannot_be_written_is_refused_without_being_shown(value):
     told = env.wrong_value(value)
-    assert told and ";" in told and repr(value) not in told
+    assert codes_in(told) and repr(value) not in told
     with pytest.raises(ValueError):
         env.lines({"A": value})
 
@@ -221,19 +223,19 @@ def test_cluster():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
     assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
-    assert "hash tag" in " ".join(app_env.file(*arguments)["notes"])
-    assert "leave it out" in refused(inventory("cluster", app_env_primary="redis1"))[0]
-    assert "is computed" in refused(inventory(app_env={"REDIS_CLUSTER_NODES": ends}))[0]
+    assert "cart:{7}:items" in " ".join(app_env.file(*arguments)["notes"])
+    assert refused(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
+    assert refused(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
 
 
 def test_the_application_is_a_user_of_its_own():
     arguments = inventory("sentinel", app_env_redis_user="cart")
     first = arguments[1]["redis1"]
-    assert "cart does not stand in redis_users of redis1" in refused(arguments)[0]
+    assert refused(arguments) == [Message("APP_REDIS_USER_UNKNOWN", "cart", "redis_users", "redis1")]
     first["redis_users"] = [{"name": "cart", "state": "absent"}, {"name": "card", "password": "of the cards"}]
-    assert "did you mean card?" in refused(arguments)[0]
+    assert refused(arguments) == [Message("APP_REDIS_USER_UNKNOWN", ["cart", "card"])]
     first["redis_users"] = [{"name": "cart", "password": "of the cart"}]
-    assert "which the application would learn" in refused(arguments)[0]
+    assert refused(arguments) == [Message("APP_SENTINEL_PASSWORD_SHARED", "redis_sentinel_password")]
     first["redis_sentinel_password"] = "of the Sentinels"
     found = values(*arguments)
     assert (found["REDIS_USERNAME"], found["REDIS_PASSWORD"]) == ("cart", "of the cart")
@@ -244,13 +246,13 @@ def test_who_is_known_by_a_certificate_has_no_password():
     arguments = inventory(app_env_redis_user="cart")
     host, hostvars, deployments, _baseline = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "rules": "+get"}]
-    assert "cart has no password, and the servers speak no TLS" in refused(arguments)[0]
+    assert refused(arguments) == [Message("APP_REDIS_USER_NO_CREDENTIALS", "cart")]
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
     file = app_env.file(*arguments)
     # a client that has a name would send it, with an empty password
     assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file["values"]}
     assert file["values"]["REDIS_TLS_CERT"].endswith("/application.crt")
-    assert file["notes"][-1] == "REDIS_TLS_CERT is the login to Redis, as the user cart."
+    assert "REDIS_TLS_CERT" in file["notes"][-1] and "cart" in file["notes"][-1]
 
 
 def test_an_address_of_ipv6_is_in_brackets():
@@ -267,7 +269,7 @@ def test_a_server_for_its_own_machine_serves_only_that(bind):
     arguments = inventory()
     arguments[1]["redis1"]["redis_bind"] = bind
     [told] = refused(arguments)
-    assert told.startswith("redis_bind of redis1") and "app1" in told and "10.0.0.1" in told
+    assert told == Message("APP_REDIS_LOOPBACK_ONLY", "redis_bind", ["redis1", "app1", "10.0.0.1"])
     arguments[1]["app1"]["ansible_host"] = "10.0.0.1"
     assert values(*arguments)["REDIS_URL"] in ("redis://127.0.0.1:6379/0", "redis://[::1]:6379/0")
 
@@ -292,7 +294,7 @@ def test_times_to_live_are_those_of_the_policy():
 def test_a_time_to_live_is_written_in_one_place():
     host, *others = inventory(app_env={"CACHE_USER_TTL": 5})
     [told] = app_env.errors([host], *others, policies=POLICIES)
-    assert told == "CACHE_USER_TTL in app_env: is computed; write cache_ttls of the deployment [app1]"
+    assert told == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
 
 
 def test_key_families_are_in_a_file_beside_it():
@@ -305,32 +307,32 @@ def test_key_families_are_in_a_file_beside_it():
     assert (content["deployment"], content["events"]) == ("cache", {"a": ["id"]})
     assert content["families"] == {"news": family}, "how it is filled is nothing to the application"
     [told] = refused(inventory(app_env={"CACHE_POLICY": "x"}))
-    assert told == "CACHE_POLICY in app_env: is computed; write cache_families of the deployment"
+    assert told == Message("APP_ENV_KEY_COMPUTED", "CACHE_POLICY", "app_env", "cache_families")
 
 
 @pytest.mark.parametrize(
-    "own, told",
+    "own, expected",
     [
-        ({"app_env": {"REDIS_URL": "x"}}, "REDIS_URL in app_env: is computed; write app_env_deployment"),
-        ({"app_env": {"REDIS_PASSWORD": None}}, "REDIS_PASSWORD in app_env: is computed; write redis_password of"),
-        ({"app_env": {"A-B": 1}}, "A-B in app_env: is not a name; write letters"),
-        ({"app_env": {"A": "secret\n"}}, "A in app_env: must be one line"),
-        ({"app_env": {"A": [1]}}, "A in app_env: must be a plain value, not a list; write"),
-        ({"app_env": {"A": datetime.date(2026, 1, 2)}}, "A in app_env: YAML makes a date of 2026-01-02; write"),
-        ({"app_env": "A=1"}, "app_env: must be a mapping"),
-        ({"app_env_deployment": "cahce"}, "app_env_deployment: there is no deployment cahce; did you mean cache? The"),
-        ({"app_env_deployment": "x"}, "app_env_deployment: there is no deployment x. The inventory has cache"),
-        ({"app_env_primary": "redis2"}, "app_env_primary: redis2 is not in the deployment cache; write one of redis1"),
-        ({"app_env_path": ".env"}, "app_env_path: must be the absolute path of a file, such as /srv/app/.env"),
-        ({"app_env_path": "/srv/"}, "app_env_path: must be the absolute path"),
-        ({"app_env_owner": 1000}, "app_env_owner: must be the name of a user"),
-        ({"app_env_group": ""}, "app_env_group: must be the name of a group"),
-        ({"app_env_pth": "/a"}, "app_env_pth: there is no such variable; did you mean app_env_path?"),
+        ({"app_env": {"REDIS_URL": "x"}}, Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env_deployment")),
+        ({"app_env": {"REDIS_PASSWORD": None}}, Message("APP_ENV_KEY_COMPUTED", "REDIS_PASSWORD", "redis_password")),
+        ({"app_env": {"A-B": 1}}, Message("APP_ENV_NAME_INVALID", "A-B", "app_env")),
+        ({"app_env": {"A": "secret\n"}}, Message("VAR_LINE_BREAK", "A", "app_env")),
+        ({"app_env": {"A": [1]}}, Message("VAR_WRONG_TYPE", "A", "app_env")),
+        ({"app_env": {"A": datetime.date(2026, 1, 2)}}, Message("VAR_YAML_UNQUOTED_DATE", "A", "2026-01-02")),
+        ({"app_env": "A=1"}, Message("VAR_WRONG_TYPE", "app_env")),
+        ({"app_env_deployment": "cahce"}, Message("APP_DEPLOYMENT_UNKNOWN", ["cahce", "cache", "cache"])),
+        ({"app_env_deployment": "x"}, Message("APP_DEPLOYMENT_UNKNOWN", "app_env_deployment", ["x", "cache"])),
+        ({"app_env_primary": "redis2"}, Message("APP_PRIMARY_UNKNOWN", "app_env_primary", ["redis2", "redis1"])),
+        ({"app_env_path": ".env"}, Message("VAR_INVALID_FORMAT", "app_env_path", "/srv/app/.env")),
+        ({"app_env_path": "/srv/"}, Message("VAR_INVALID_FORMAT", "app_env_path")),
+        ({"app_env_owner": 1000}, Message("VAR_INVALID_FORMAT", "app_env_owner")),
+        ({"app_env_group": ""}, Message("VAR_INVALID_FORMAT", "app_env_group")),
+        ({"app_env_pth": "/a"}, Message("VAR_UNKNOWN", ["app_env_pth", "app_env_path"])),
     ],
 )
-def test_bad_input_gets_one_sentence(own, told):
-    [sentence] = refused(inventory(**own))
-    assert sentence.startswith(told) and "secret" not in sentence
+def test_invalid_input_gives_one_error(own, expected):
+    [error] = refused(inventory(**own))
+    assert error == expected and "secret" not in error
 
 
 def test_all_errors_are_told_at_once():
@@ -341,20 +343,20 @@ def test_all_errors_are_told_at_once():
 def test_a_deployment_has_to_be_chosen_where_there_are_several():
     arguments = inventory()
     arguments[2]["sessions"] = arguments[2]["cache"]
-    assert refused(arguments) == ["app_env_deployment: is missing; write one of cache, sessions"]
+    assert refused(arguments) == [Message("VAR_MISSING", "app_env_deployment", "cache, sessions")]
 
 
 def test_a_server_has_to_be_chosen_where_each_stands_alone():
     arguments = inventory("replication")
     arguments[2]["cache"]["mode"] = "standalone"
     [told] = refused(arguments)
-    assert told.startswith("app_env_primary: is missing") and told.endswith("redis1, redis2, redis3")
+    assert told == Message("VAR_MISSING", "app_env_primary", "redis1, redis2, redis3")
     arguments[1]["app1"]["app_env_primary"] = "redis3"
     assert values(*arguments)["REDIS_URL"] == "redis://10.0.0.3:6379/0"
 
 
 def test_sentinels_know_the_primary():
-    assert "leave it out" in refused(inventory("sentinel", app_env_primary="redis1"))[0]
+    assert refused(inventory("sentinel", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
 
 
 def test_the_same_sentence_of_two_hosts_stands_once():
@@ -369,7 +371,7 @@ def test_two_applications_of_a_machine_do_not_write_one_file():
     hostvars["app1"]["ansible_host"] = "10.0.0.9"
     hostvars["app2"] = dict(hostvars["app1"])
     assert app_env.errors(["app1", "app2"], hostvars, *others) == [
-        "app_env_path: /srv/app/.env of 10.0.0.9 would be written for two applications; give each its own [app1, app2]"
+        Message("APP_ENV_PATH_CONFLICT", "app_env_path", "/srv/app/.env", "10.0.0.9", "[app1, app2]")
     ]
 
 
@@ -401,13 +403,13 @@ def test_filters_are_what_a_playbook_asks_for():
 # -- the playbook
 
 
-def play(folder, groups, *options):
+def play(folder, groups, *options, name="app_env"):
     """Run the playbook on this machine, with an inventory of these groups."""
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
     surroundings = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    command.append(ROOT / "playbooks/app_env.yml")
+    command.append(ROOT / f"playbooks/{name}.yml")
     done = subprocess.run(command, cwd=ROOT, env=surroundings, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout + done.stderr
 
@@ -443,11 +445,29 @@ def test_the_file_is_written_once_and_shows_no_secret(tmp_path):
     assert code == 0 and "changed=0" in output, output
 
 
-@pytest.mark.parametrize(("group", "says"), [("app", "group app;"), ("redis", "groups redis and citus;")])
-def test_a_missing_group_is_told(group, says, tmp_path):
+@pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "APP_NO_DATA_SERVICES")])
+def test_rejects_missing_group(group, error, tmp_path):
     some = groups(tmp_path)
     code, output = play(tmp_path, {name: value for name, value in some.items() if name != group})
-    assert code != 0 and f"The inventory has no host in the {says}" in " ".join(output.split())
+    assert code != 0 and error in codes_in(output)
+
+
+@pytest.mark.parametrize(
+    ("variables", "errors"),
+    [
+        ({"app_example": False}, {"APP_EXAMPLE_NOT_ENABLED"}),
+        (
+            {"app_example": True, "app_env_owner": "root", "app_env": {"SESSION_KEY": "short"}},
+            {"APP_EXAMPLE_ROOT_OWNER", "APP_SESSION_KEY_TOO_SHORT"},
+        ),
+    ],
+)
+def test_example_playbook_rejects_invalid_input_before_connecting(variables, errors, tmp_path):
+    # An attempt to connect would be counted as unreachable.
+    inventory = groups(tmp_path, ansible_connection="ssh", ansible_host="app.invalid", **variables)
+    code, output = play(tmp_path, inventory, name="app")
+    assert code != 0 and errors <= set(codes_in(output)), output
+    assert not re.search(r"(changed|unreachable)=[1-9]", output)
 
 
 COORDINATOR = {"host": "db1", "address": "10.0.0.9", "port": 5432}
@@ -482,21 +502,22 @@ def test_an_application_beside_a_node_is_refused():
     """Seen on hosts: `connection requires a valid client certificate`."""
     host, hostvars, deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
-    with pytest.raises(app_env.Wrong, match="ansible_host of app1: is the machine of db1; .* on another machine"):
+    with raises(app_env.Wrong, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
         app_env.file(host, hostvars, deployments, baseline, CLUSTER)
 
 
 def test_a_mode_without_tls_is_refused():
     host, hostvars, deployments, baseline = inventory(app_env_database_sslmode="prefer")
-    with pytest.raises(app_env.Wrong, match="app_env_database_sslmode: must be require or verify-ca or verify-full"):
+    with raises(app_env.Wrong, "VAR_INVALID_CHOICE", "app_env_database_sslmode", "require", "verify-ca", "verify-full"):
         app_env.file(host, hostvars, deployments, baseline, CLUSTER)
 
 
 def test_a_mistake_is_told_with_its_line_and_nothing_is_written(tmp_path):
     code, output = play(tmp_path, groups(tmp_path, app_env={"REDIS_URL": "x", "A": "{{ nope }}"}))
     assert code != 0 and not (tmp_path / "srv").exists()
-    assert "\n        - REDIS_URL in app_env (" in output and "hosts.yml:" in output
-    assert "A in app_env" in output and "cannot be evaluated: 'nope' is undefined [app1]" in output
+    assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in messages_in(output)
+    assert re.search(r"^ +- \[APP_ENV_KEY_COMPUTED\]", output, re.MULTILINE), "each error needs its own line"
+    assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in messages_in(output)
 
 
 def test_the_baseline_of_an_application_rides_out_a_failover():

@@ -3,38 +3,40 @@
 import pytest
 from ansible_collections.cistern.core.plugins.filter.programs import program_release
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.example import errors
+from messages import Message
 
 GROUPS = {"redis": ["cache1"], "citus_coordinator": ["db1"]}
 RIGHT = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY": "sixteen letters."}}
 
 
 @pytest.mark.parametrize(
-    ("own", "sentence"),
+    ("own", "error"),
     [
         ({}, None),
-        ({"app_env_owner": None}, "app_env_owner: write a user of its own, such as chat"),
-        ({"app_env_path": "/srv/chat.env"}, "app_env_path: must end with /.env"),
-        ({"app_env_path": "/srv/../home/chat/.env"}, "app_env_path: the unit of the example sees neither"),
-        ({"app_env": {}}, "SESSION_KEY in app_env: write 16 letters or more"),
-        ({"app_env": ["SESSION_KEY"]}, "SESSION_KEY in app_env: write 16 letters or more"),
-        ({"app_example_port": "http"}, "app_example_port: must be a port from 1 to 65535, not 'http'"),
-        ({"app_example_port": 0}, "app_example_port: must be a port from 1 to 65535, not 0"),
-        ({"app_example_prot": 80}, "app_example_prot: there is no such variable; did you mean app_example_port?"),
+        ({"app_env_owner": None}, Message("APP_EXAMPLE_ROOT_OWNER", "app_env_owner")),
+        ({"app_env_owner": "root"}, Message("APP_EXAMPLE_ROOT_OWNER", "app_env_owner")),
+        ({"app_env_path": "/srv/chat.env"}, Message("APP_EXAMPLE_ENV_MISNAMED", "app_env_path", "/.env")),
+        ({"app_env_path": "/srv/../home/chat/.env"}, Message("APP_EXAMPLE_ENV_OUTSIDE_SANDBOX", "app_env_path")),
+        ({"app_env": {}}, Message("APP_SESSION_KEY_TOO_SHORT", "SESSION_KEY", "app_env", 16)),
+        ({"app_env": ["SESSION_KEY"]}, Message("APP_SESSION_KEY_TOO_SHORT", "SESSION_KEY", "app_env", 16)),
+        ({"app_example_port": "http"}, Message("VAR_OUT_OF_RANGE", "app_example_port", [1, 65535], "http")),
+        ({"app_example_port": 0}, Message("VAR_OUT_OF_RANGE", "app_example_port", [1, 65535], 0)),
+        ({"app_example_prot": 80}, Message("VAR_UNKNOWN", ["app_example_prot", "app_example_port"])),
     ],
 )
-def test_what_is_wrong_is_one_sentence(own, sentence):
+def test_reports_each_error_once_for_all_hosts(own, error):
     found = errors(["app1", "app2"], dict.fromkeys(("app1", "app2"), {**RIGHT, **own}), GROUPS)
-    if sentence is None:
+    if error is None:
         assert found == []
     else:
         [text] = found
-        assert text.startswith(sentence) and text.endswith(" [app1, app2]")
+        assert text == error and text.endswith(" [app1, app2]")
 
 
 def test_what_it_needs_is_there():
     assert errors(["app1"], {"app1": RIGHT}, {}) == [
-        "the group redis has no host, and the example needs its cache",
-        "the group citus_coordinator has no host, and the example needs its database",
+        Message("APP_GROUP_EMPTY", "redis"),
+        Message("APP_GROUP_EMPTY", "citus_coordinator"),
     ]
 
 
@@ -45,7 +47,7 @@ def test_other_applications_are_not_its_affair():
 def test_a_machine_runs_it_once():
     here = {**RIGHT, "ansible_host": "192.0.2.1"}
     [text] = errors(["app1", "app2", "app3"], {"app1": here, "app2": here, "app3": RIGHT}, GROUPS)
-    assert text.startswith("app_example: these are one machine") and text.endswith(" [app1, app2]")
+    assert text == Message("APP_EXAMPLE_SHARED_MACHINE", "app_example") and text.endswith(" [app1, app2]")
 
 
 def test_a_release_is_named_after_what_is_in_it(tmp_path):

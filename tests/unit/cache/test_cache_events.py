@@ -1,18 +1,21 @@
 """What an operator's request drops: each file of cases/cache/events is one case, on the baseline of the guide.
 
-`says` are the variables of the run; `targets` are family, pattern and values in a line, `errors` the sentences. What
-the request means on a server is asked of one that is a few sets of keys.
+`says` are the variables of the run; `targets` are family, pattern and values in a line, `errors` codes and values.
 """
 
 import fnmatch
+import importlib
 import types
+from unittest import mock
 
+import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.modules import cache_invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from case_files import Cases
+from messages import Message, expected, messages_in
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
 DERIVED = role_files.derived("cache")
@@ -25,7 +28,7 @@ def test_request(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
     request, errors = cache_events.request(case["says"], policies)
-    assert errors == case.get("errors", [])
+    assert errors == expected(case.get("errors"))
     if errors:
         return
     told = [
@@ -93,8 +96,8 @@ def test_a_check_says_what_the_run_then_does(monkeypatch):
 def test_a_family_is_dropped_from_every_database(monkeypatch):
     databases = {0: {b"message:1"}, 1: set(), 3: {b"message:1", b"message:2", b"left"}}
     steps = [
-        "message: drop 1 of message:{message_id}: message:1",
-        "message: drop 2 of message:{message_id} in database 3: message:1, message:2",
+        Message("CACHE_DELETE_KEYS", ["message", 1, "message:{message_id}", "message:1"]),
+        Message("CACHE_DELETE_KEYS", ["message", 2, "message:{message_id}", 3, "message:1", "message:2"]),
     ]
     for check in (True, False):
         assert dropped(monkeypatch, databases, check, family="message") == (steps, {"message": 3})
@@ -108,3 +111,34 @@ def test_a_count_keeps_few_keys(monkeypatch):
     target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
     assert invalidate.count(Server({0: {b"message:1", b"message:2"}}), target)[0] == 2
     assert invalidate.count(Server({0: {b"message:%d" % number for number in range(5)}}), target)[0] == 8
+
+
+@pytest.mark.parametrize(
+    ("name", "arguments", "variables", "error"),
+    [
+        (
+            "cache_invalidate",
+            {},
+            {"event": "mesage_sent"},
+            Message("CACHE_EVENT_UNKNOWN", "mesage_sent", "message_sent"),
+        ),
+        ("cache_invalidate", {}, {"flush": "true"}, Message("CACHE_FLUSH_UNCONFIRMED")),
+        ("cache_invalidate", {}, {"flush": "media"}, Message("CACHE_FLUSH_UNCONFIRMED")),
+        (
+            "cache_report",
+            {"deployment": "cash", "rate": 1000, "seconds": 1},
+            {},
+            Message("CACHE_DEPLOYMENT_UNKNOWN", "cash", "cache, media"),
+        ),
+    ],
+)
+def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, arguments, variables, error):
+    plugin = importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{name}")
+    monkeypatch.setattr(plugin.ActionBase, "run", lambda *_: {})
+    instances = {"a": {"deployment": "cache", "addresses": ["127.0.0.1"], "port": 6379}}
+    task = mock.Mock(args={"policies": {"cache": POLICY, "media": POLICY}, "instances": instances, **arguments})
+    action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
+    action._execute_module = mock.Mock()
+    result = action.run(task_vars={"inventory_hostname": "a", "cache_invalidate": "cache", **variables})
+    assert result["failed"] and messages_in(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]
+    action._execute_module.assert_not_called()

@@ -5,6 +5,7 @@ import re
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families, Pattern, overlap
+from messages import Message
 
 OVERLAPS = [
     ("message:{id}", "message:{other}", True),
@@ -56,7 +57,7 @@ def test_overlap_agrees_with_what_random_patterns_match():
     "text", ["user:{Id}", "user:{", "a}", "{a}{b}", "{a}*", "{}", "{a-b}", "{<a}", "{<A>}", "{a>}"]
 )
 def test_a_wrong_pattern_says_so(text):
-    with pytest.raises(ValueError, match="has "):
+    with pytest.raises(ValueError, match=r"^\[CACHE_PATTERN_"):
         Pattern(text)
 
 
@@ -116,10 +117,10 @@ def test_whether_a_pattern_is_more_than_one_key(text, values, more):
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("{a}{b}", "has nothing between {a} and {b}; write a colon between them"),
-        ("a:*{b}", "has nothing between * and {b}; write a colon between them"),
-        ("a:{B}", "has '{B}', which is no placeholder; write one as {user_id}"),
-        ("a}", "has '}', which is no placeholder; write one as {user_id}"),
+        ("{a}{b}", Message("CACHE_PATTERN_SEPARATOR_MISSING", ["{a}", "{b}"])),
+        ("a:*{b}", Message("CACHE_PATTERN_SEPARATOR_MISSING", ["*", "{b}"])),
+        ("a:{B}", Message("CACHE_PATTERN_INVALID_PLACEHOLDER", "'{B}'")),
+        ("a}", Message("CACHE_PATTERN_INVALID_PLACEHOLDER", "'}'")),
     ],
 )
 def test_what_is_wrong_with_a_pattern(text, why):

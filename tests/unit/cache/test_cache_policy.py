@@ -1,6 +1,6 @@
 """What the check says of key families: each file of cases/cache/policy is one case.
 
-`says` are the variables of a deployment, or `hosts` those of each of its hosts; `errors` are the sentences, in
+`says` are the variables of a deployment, or `hosts` those of each of its hosts; `errors` are codes and values, in
 order; `cluster` is the Citus of the inventory. What the role makes of a policy is asked of its own variables.
 """
 
@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy a
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from case_files import Cases
+from messages import expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
@@ -33,7 +34,8 @@ def check(hosts, cluster=None):
 def test_check(path):
     case = CASES.read(path)
     policies, errors = check(hosts_of(case), case.get("cluster"))
-    assert errors == case.get("errors", [])
+    assert errors == expected(case.get("errors"))
+    assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():
         found = policies["cache"]["families"][name]
         assert {key: found[key] for key in family} == family

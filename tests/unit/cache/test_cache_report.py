@@ -1,7 +1,8 @@
 """What a report says: its advice by cases/cache/advice, its numbers, its page, and who is walked.
 
 A case lays `instance`, `families` and `unknown` over a cache in which all is well; `advice` are the findings, the most
-important first, `severity`, `title`, `evidence` and `do` are those of the first.
+important first, `severity`, `title`, `evidence` and `do` are those of the first. Each text is given as the list of
+values that it contains.
 """
 
 import html.parser
@@ -32,12 +33,23 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_h
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
 from case_files import Cases
 from deep_merge import deep_merge
+from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
 TEMPLATE = ROOT / "roles/cache/templates/cache_report.html.j2"
 CASES = Cases("cache/advice", "instance", "families", "unknown", "advice", "severity", "title", "evidence", "do")
 FAMILY = {"key": "user_profile:{user_id}", "type": "string", "ttl": 1800, "description": "Profiles"}
 POLICY = {"deployment": "cache", "families": {"user_profile": FAMILY}}
+
+
+class Text(Message):
+    """Compares equal to report text, which has no code, if it contains these values in order."""
+
+    def __init__(self, *values):
+        super().__init__("REPORT_TEXT", values)
+
+    def __eq__(self, other):
+        return super().__eq__(f"[{self.code}] {other}")
 
 
 def well():
@@ -103,9 +115,12 @@ def test_advice(path):
     case = CASES.read(path)
     found = advise(made(case))
     assert [finding["id"] for finding in found] == case["advice"]
-    for key in ("severity", "title", "evidence", "do"):
-        if key in case:
-            assert found[0][key] == case[key]
+    if "severity" in case:
+        assert found[0]["severity"] == case["severity"]
+    if "title" in case:
+        assert found[0]["title"] == Text(*case["title"])
+    for key in case.keys() & {"evidence", "do"}:
+        assert found[0][key] == [Text(*values) for values in case[key]]
     assert all(finding["evidence"] and finding["do"] and finding["title"] for finding in found)
 
 
@@ -330,47 +345,41 @@ def online(number, **other):
 @pytest.mark.parametrize(
     ("says", "me", "in_sync", "mine", "why"),
     [
-        (PRIMARY, "redis1", (), True, "no replica of it is online"),
-        (PRIMARY, "redis1", ("redis3",), False, "a replica is walked"),
+        (PRIMARY, "redis1", (), True, Text("redis1")),
+        (PRIMARY, "redis1", ("redis3",), False, Text("redis1")),
         # in its list, and of no deployment
-        ({**PRIMARY, **online(9)}, "redis1", (), True, "no replica of it is online"),
-        (REPLICA, "redis2", (), True, "redis2 is a replica"),
-        (REPLICA, "redis3", ("redis2",), False, "the replica redis2 is walked"),
+        ({**PRIMARY, **online(9)}, "redis1", (), True, Text("redis1")),
+        (REPLICA, "redis2", (), True, Text("redis2")),
+        (REPLICA, "redis3", ("redis2",), False, Text("redis2", "redis3")),
         # redis2 answers, and has no link
-        (REPLICA, "redis3", (), True, "redis3 is a replica"),
-        ({**REPLICA, "master_link_status": "down"}, "redis2", ("redis3",), False, "no link to its primary"),
-        ({**REPLICA, "master_sync_in_progress": 1}, "redis2", ("redis3",), False, "still loads its data"),
+        (REPLICA, "redis3", (), True, Text("redis3")),
+        ({**REPLICA, "master_link_status": "down"}, "redis2", ("redis3",), False, Text("redis2")),
+        ({**REPLICA, "master_sync_in_progress": 1}, "redis2", ("redis3",), False, Text("redis2")),
     ],
 )
 def test_the_first_replica_that_has_its_data_is_walked(says, me, in_sync, mine, why):
     found = election.elect(says, me, NODES, lambda node: node["host"] in in_sync)
-    assert found.mine == mine and why in found.why
+    assert found.mine == mine and found.why == why
 
 
 @pytest.mark.parametrize(
     ("says", "me", "up", "mine", "why"),
     [
-        (PRIMARY, "redis1", (), True, "redis2 is no replica of it that is online"),
-        ({**PRIMARY, **online(2)}, "redis1", (), False, "a replica is walked"),
+        (PRIMARY, "redis1", (), True, Text("redis1", "redis2")),
+        ({**PRIMARY, **online(2)}, "redis1", (), False, Text("redis1")),
         # redis3 yields to redis2, which answers
-        ({**PRIMARY, **online(3)}, "redis1", ("redis2",), True, "redis2 is no replica of it that is online"),
-        (
-            {**PRIMARY, **online(2, state="wait_bgsave")},
-            "redis1",
-            (),
-            True,
-            "redis2 is no replica of it that is online",
-        ),
-        ({**PRIMARY, **online(2, offset=0)}, "redis1", (), True, "redis2 is no replica of it that is online"),
-        (REPLICA, "redis2", (), True, "redis2 is a replica"),
-        (REPLICA, "redis3", ("redis2",), False, "the replica redis2 is walked"),
+        ({**PRIMARY, **online(3)}, "redis1", ("redis2",), True, Text("redis1", "redis2")),
+        ({**PRIMARY, **online(2, state="wait_bgsave")}, "redis1", (), True, Text("redis1", "redis2")),
+        ({**PRIMARY, **online(2, offset=0)}, "redis1", (), True, Text("redis1", "redis2")),
+        (REPLICA, "redis2", (), True, Text("redis2")),
+        (REPLICA, "redis3", ("redis2",), False, Text("redis2", "redis3")),
         # the primary comes before it and answers, and is no replica
-        (REPLICA, "redis3", ("redis1",), True, "redis3 is a replica"),
+        (REPLICA, "redis3", ("redis1",), True, Text("redis3")),
     ],
 )
 def test_without_a_password_for_the_others_there_is_always_one(says, me, up, mine, why):
     found = election.elect(says, me, NODES, is_up=lambda node: node["host"] in up)
-    assert found.mine == mine and why in found.why
+    assert found.mine == mine and found.why == why
 
 
 @pytest.mark.parametrize(
@@ -399,9 +408,7 @@ def test_an_address_in_another_spelling_is_the_same():
 
 
 def test_a_single_server_is_walked():
-    assert election.elect({"role": "master"}, "redis1", NODES[:1]) == election.Election(
-        True, "primary", "redis1 is the only server"
-    )
+    assert election.elect({"role": "master"}, "redis1", NODES[:1]) == election.Election(True, "primary", Text("redis1"))
 
 
 @pytest.mark.parametrize(
@@ -422,9 +429,9 @@ def test_the_deployment_that_is_meant(named, policies, found):
 @pytest.mark.parametrize(
     ("named", "policies", "error"),
     [
-        ("cash", "a b", "cache_report: no deployment cash has key families; write one of a, b"),
-        ("", "a b", "cache_report: several have key families; name one, such as -e cache_report=a (a, b)"),
-        ("", "", "no deployment of the inventory has key families"),
+        ("cash", "a b", Message("CACHE_DEPLOYMENT_UNKNOWN", "cache_report", "cash", "a, b")),
+        ("", "a b", Message("CACHE_DEPLOYMENT_REQUIRED", "-e cache_report=a", "a, b")),
+        ("", "", Message("CACHE_NO_FAMILIES")),
     ],
 )
 def test_a_deployment_that_is_not_meant_is_told(named, policies, error):
@@ -451,9 +458,11 @@ def test_a_program_is_told_of_its_families_what_a_walk_needs():
 
 def test_slow_commands_are_told_without_values():
     entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
-    assert facts._slow(entry) == {"at": 1000, "usec": 20000, "command": "set user_profile:7 (and 3 more arguments)"}
+    assert facts._slow(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
+    assert "secret" not in str(facts._slow(entry))
     entry[3] = [b"EVAL", b"return 'secret'", b"0"]
-    assert facts._slow(entry)["command"] == "eval (and 2 more arguments)"
+    assert facts._slow(entry)["command"] == Text("eval", 2)
+    assert "secret" not in str(facts._slow(entry))
 
 
 def test_lookups_of_a_walk_are_not_those_of_the_application():
@@ -563,7 +572,7 @@ def test_the_programs_can_be_loaded_without_redis(tmp_path):
         "print(local_client.MISSING)"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert f"{sys.executable} of this host has no redis-py; playbooks/cache.yml installs" in found.stdout, found.stderr
+    assert found.stdout == Text(sys.executable, "playbooks/cache.yml"), found.stderr
 
 
 @pytest.mark.parametrize("name", ["cache_report", "cache_invalidate"])
@@ -596,7 +605,7 @@ def whole(case):
     summary = {
         "redis1": {"why": "", "role": "primary", "walked": False, "facts": found["instances"]["redis1"]},
         "redis2": {"why": "redis2 is a replica", "role": "replica", "walked": True, "facts": {}},
-        "redis3": {"why": "its machine cannot be reached over SSH"},
+        "redis3": {"why": "[HOST_UNREACHABLE] SSH timed out"},
     }
     summary["redis2"]["found"] = {"walk": walk, "databases": found["databases"]}
     return cache_pages.report("cache", POLICY, summary)
@@ -630,7 +639,7 @@ class Page(html.parser.HTMLParser):
 
 def test_the_bars_of_a_family_are_tenths_of_its_time_to_live():
     found = cache_html.heights({"ttl": 100, "tenths": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
-    assert [each["label"] for each in found[:2]] == ["0 s to 10 s left", "10 s to 20 s left"]
+    assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
@@ -672,17 +681,16 @@ def test_each_family_has_a_colour_as_long_as_there_are_some_and_the_rest_has_tha
     of_none = {"keys": 1, "bytes": 10}
     found = cache_html.parts({"families": many, "unknown": of_none, "bytes": 200})
     assert [each["colour"] for each in found] == [*range(1, 11), 0, 0, 0]
-    assert [each["name"] for each in found] == [*many, "of no family"]
+    assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == of_none
     assert [each["begins"] for each in found[:3]] == [0, 10, 19.5] and found[-1]["bars"] == []
 
 
 def test_a_walk_that_took_no_time_has_no_rate():
     walked = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "why": "it is alone"}
-    assert cache_pages.scan_text(walked) == "Walked a: it is alone (a primary is walked more slowly); 0.0 s, 0 keys/s."
+    assert cache_pages.scan_text(walked) == Text("a", walked["why"], "0.0 s", 0)
+    assert cache_pages.scan_text(walked) != cache_pages.scan_text({**walked, "role": "replica"})
     walked = {**walked, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.scan_text(walked) == (
-        "Walked a: it is alone; 2.0 s, 4 keys/s, 500 µs of the server's time a page."
-    )
+    assert cache_pages.scan_text(walked) == (Text("a", walked["why"], "2.0 s", 4, "500 µs"))
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"
@@ -698,21 +706,21 @@ def test_a_page_is_whole_and_takes_hostile_keys_as_text():
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
     assert text.count(HOSTILE) >= 5
-    assert "its machine cannot be reached over SSH" in text
+    assert report["instances"]["redis3"]["why"] in text
 
 
 def test_a_page_of_an_empty_cache_is_whole():
     family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "tenths": [0] * 10}
     report = whole({"families": {"user_profile": family}})
     page = Page(cache_html.page(report, TEMPLATE))
-    assert page.open == [] and "The database has no key." in "".join(page.text)
-    assert "Nothing to advise." in list(cache_pages.lines(report))
+    assert page.open == [] and report["advice"] == []
+    assert ["user_profile", "0"] in [line.split()[:2] for line in cache_pages.lines(report)]
 
 
 def test_what_redis_6_0_does_not_say_is_unknown():
     report = whole({"instance": {"version": "6.0.16", "maxclients": None}})
     page = Page(cache_html.page(report, TEMPLATE))
-    assert "20of an unknown number" in "".join(page.text)
+    assert "None" not in page.text[page.text.index("20") + 1]
     assert any("20/?" in line for line in cache_pages.lines(report))
 
 
@@ -734,17 +742,17 @@ def test_the_terminal_is_told_when_the_page_cannot_be_written(monkeypatch, tmp_p
     lines = []
     plugin._display = types.SimpleNamespace(display=lines.append)
     summary = plugin.run(task_vars={})
-    assert summary["failed"] and "cannot be written" in summary["msg"] and str(tmp_path) in summary["msg"]
-    assert any(line.startswith("Cache cache, ") for line in lines)
+    assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
+    assert lines == list(cache_pages.lines(report))
     # the other file is there all the same
     assert broken == "folder" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == report
 
 
 def test_the_terminal_stands_in_columns():
     lines = list(cache_pages.lines(whole({})))
-    head = next(number for number, line in enumerate(lines) if line.startswith("family"))
+    head = next(number for number, line in enumerate(lines) if line.startswith("user_profile")) - 2
     assert len(lines[head]) == len(lines[head + 2]) == len(lines[head + 1])
-    assert any(line.startswith("redis3 told nothing: its machine") for line in lines)
+    assert Message("HOST_UNREACHABLE", "redis3", "SSH timed out") in lines
 
 
 def test_a_table_has_its_first_column_on_the_left():
@@ -759,18 +767,17 @@ def test_a_table_has_its_first_column_on_the_left():
 
 def test_a_database_is_named_where_there_are_several():
     report = whole({"families": {"user_profile": {"without_ttl": 500}}})
-    [title] = [each["title"] for each in report["advice"]]
-    assert title == "Keys never expire: they leak memory"
-    assert not [line for line in cache_pages.lines(report) if line.startswith("Database")]
-    [one] = report["databases"]
-    both = {**report, "databases": [one, {**one, "db": 3}]}
-    assert [line for line in cache_pages.lines(both) if line.startswith("Database")] == ["Database 0", "Database 3"]
-    assert [each["title"] for each in advise(both)] == [
-        f"Keys of database {number} never expire: they leak memory" for number in (0, 3)
-    ]
+    [database] = report["databases"]
+    single = {**report, "databases": [{**database, "db": 13}]}
+    both = {**report, "databases": [{**database, "db": 13}, {**database, "db": 14}]}
+    [finding] = advise(single)
+    assert finding["id"] == "ttl_missing" and finding["title"] != Text(13)
+    assert [each["title"] for each in advise(both)] == [Text(13), Text(14)]
+    assert Text(13) not in cache_pages.lines({**single, "taken": ""})
+    assert " ".join(cache_pages.lines({**both, "taken": ""})) == Text(13, "user_profile", 14, "user_profile")
 
 
-def test_what_a_terminal_is_told():
+def test_terminal_report_contains_all_values():
     big = [{"key": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
     strange = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
     slow = [{"at": 990, "usec": 20000 + 1000 * number, "command": f"get {number}"} for number in range(4)]
@@ -797,8 +804,27 @@ def test_what_a_terminal_is_told():
         },
         "instance": {**numbers, "interval": interval, "slow_log": {"entries": 4, "newest": slow}},
     }
-    lines = list(cache_pages.lines({**whole(case), "taken": "2026-01-02T03:04:05Z"}))
-    assert lines == (ROOT / "tests/unit/cases/cache/report_of_a_terminal.txt").read_text("utf-8").splitlines()
+    report = {**whole(case), "taken": "2026-01-02T03:04:05Z"}
+    assert [finding["id"] for finding in report["advice"]] == ["types", "slow", "misses", "connections"]
+    expected = [
+        Text("cache", "2026-01-02 03:04:05"),
+        Text("1,007", "97.7 KiB", "redis2", "0.1 s", "10,000", "100 µs"),
+        Text("user_profile 1,000 87.9 KiB 90.0 % 30 min ██████████ 4 3 2 999 B"),
+        Text("news 0 - - 30 min 0 0 0 -"),
+        Text("7 9.8 KiB 10.0 % 1 1.2 KiB"),
+        Text("x:1", "1.2 KiB", "user_profile:1", "999 B", "user_profile:2", "x:2", "user_profile:3", "997 B"),
+        Text("x:<n> 7 9.8 KiB"),
+        Message("HOST_UNREACHABLE", "redis3"),
+        Text("redis1 primary 7.0.15 50 B", "100 B 0.00 98.7 % 50.0 % 1,200 5 20/10,000 2 4 80 µs"),
+        *[Text("redis1", f"get {number}", f"2{number}.0 ms") for number in range(3)],
+    ]
+    for number, finding in enumerate(report["advice"], 1):
+        expected += [Text(number, "medium", finding["title"]), *map(Text, finding["evidence"] + finding["do"])]
+    lines = list(cache_pages.lines(report))
+    remaining = iter(lines)
+    for line in expected:
+        assert line in remaining, "missing or out of order"
+    assert Text("user_profile:4") not in lines and Text("redis1", "get 3") not in lines
 
 
 def test_a_report_is_json_and_says_its_schema():
@@ -807,5 +833,5 @@ def test_a_report_is_json_and_says_its_schema():
 
 
 def test_nobody_walked_is_told_with_the_reasons():
-    with pytest.raises(cache_pages.NothingScanned, match="redis1: it is not in this run"):
-        cache_pages.report("cache", POLICY, {"redis1": {"why": "it is not in this run (--limit)"}})
+    with raises(cache_pages.NothingScanned, "CACHE_HOST_EXCLUDED", "redis1", "--limit"):
+        cache_pages.report("cache", POLICY, {"redis1": {"why": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})

@@ -18,9 +18,10 @@ from ansible_collections.cistern.core.plugins.modules import cache_invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags, shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
+from messages import Message, codes_in
 from redis.crc import key_slot
 from test_cache_events import POLICY as GUIDE
-from test_cache_report import POLICY, TEMPLATE, well
+from test_cache_report import POLICY, TEMPLATE, Text, well
 
 TEXT = """\
 aaa 192.0.2.1:6379@16379,name myself,master - 0 0 1 connected 0-5460 [7->-bbb] [9000-<-bbb]
@@ -222,17 +223,15 @@ def test_a_report_is_of_all_shards():
     assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
     assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
     walked = made["walked"]
-    assert (walked["host"], walked["why"], walked["seconds"]) == ("a, b, d", "one of each shard", 3)
-    assert "Walked a, b, d: one of each shard; 3.0 s" in "\n".join(cache_pages.lines(made))
-    assert "one of each shard" in cache_html.page(made, TEMPLATE)
+    assert (walked["host"], codes_in(walked["why"]), walked["seconds"]) == ("a, b, d", [], 3)
+    assert Text("a, b, d", walked["why"], "3.0 s") in cache_pages.lines(made)
+    assert walked["why"] in cache_html.page(made, TEMPLATE)
 
 
 def test_a_report_says_whose_keys_are_missing():
     silent = {"walked": False, "why": "the server does not answer"}
     made = cache_pages.report("feed", POLICY, told(d=silent))
-    assert made["walked"]["why"] == (
-        "one of each shard, and nobody for 5461 slots (10923-16383), whose keys are missing here"
-    )
+    assert made["walked"]["why"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
 
 
 @pytest.mark.parametrize(
@@ -240,8 +239,8 @@ def test_a_report_says_whose_keys_are_missing():
     [
         ([["0-16383"]], ""),
         ([["0-9"], ["10-16383"], []], ""),
-        ([["0-9"], ["11-16383"]], "1 slot (10)"),
-        ([], "16384 slots (0-16383)"),
+        ([["0-9"], ["11-16383"]], Text(1, 10)),
+        ([], Text(16384, "0-16383")),
     ],
 )
 def test_slots_that_nobody_told_of(found, text):
@@ -284,4 +283,4 @@ def test_events_that_drop_keys_of_several_slots(rules, scattered):
 
 def test_the_guide_s_events_are_told_in_one_sentence():
     text = hash_tags.warning({**GUIDE, "deployment": "feed"})
-    assert text.startswith("feed is a cluster") and "user_deleted, message_sent" in text and "{<user_id>}" in text
+    assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

@@ -1,3 +1,3 @@
 instance: {clients: 9000}
 advice: [connections]
-evidence: ["9,000 of 10,000 connections are open"]
+evidence: [['9,000', '10,000']]

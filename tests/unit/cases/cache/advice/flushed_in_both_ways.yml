@@ -1,3 +1,3 @@
 instance: {by_command: {flushdb: {calls: 2, usec: 10}, flushall: {calls: 1, usec: 10}}}
 advice: [flushes]
-evidence: ["FLUSHDB or FLUSHALL was called 3 times since the start"]
+evidence: [[3]]

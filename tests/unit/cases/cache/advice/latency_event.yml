@@ -1,3 +1,3 @@
 instance: {at: 1000, latency: {events: [{event: fork, at: 900, latest_ms: 120, longest_ms: 300}]}}
 advice: [slow]
-evidence: ["latency event fork: 120 ms, at most 300 ms"]
+evidence: [[fork, 120 ms, 300 ms]]

@@ -7,4 +7,7 @@ instance:
       - {at: 992, usec: 30000, command: get c}
       - {at: 993, usec: 40000, command: get d}
 advice: [slow]
-evidence: ["get b took 50.0 ms", "get d took 40.0 ms", "get c took 30.0 ms"]
+evidence:
+  - [get b, 50.0 ms]
+  - [get d, 40.0 ms]
+  - [get c, 30.0 ms]

@@ -1,2 +1,2 @@
 says: {event: user_updated, user_id: '', username: '', email: ''}
-errors: ["event: user_updated drops nothing with these arguments"]
+errors: [[CACHE_EVENT_NO_TARGETS, user_updated]]

@@ -1,2 +1,2 @@
 says: {event: message_sent, user1: 7}
-errors: ["user2: is missing; message_sent has user1, user2. Write user2=..., or user2='' to leave what needs it"]
+errors: [[CACHE_EVENT_ARGUMENT_MISSING, [user2, message_sent, 'user1, user2'], "user2=''"]]

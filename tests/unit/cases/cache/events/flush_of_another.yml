@@ -1,3 +1,3 @@
 says: {flush: cache, cache_invalidate: feeds}
 deployments: [cache, feeds]
-errors: ["flush: drops every key; write the deployment as its confirmation (cache, feeds)"]
+errors: [[CACHE_FLUSH_UNCONFIRMED, 'cache, feeds']]

@@ -1,2 +1,2 @@
 says: {flush: 'true'}
-errors: ["flush: drops every key; write the deployment as its confirmation (cache)"]
+errors: [[CACHE_FLUSH_UNCONFIRMED, cache]]

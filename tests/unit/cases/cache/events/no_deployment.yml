@@ -1,3 +1,3 @@
 says: {family: message}
 deployments: []
-errors: ["cache_invalidate: is missing; write a deployment with key families (none has key families)"]
+errors: [[CACHE_NO_FAMILIES, cache_invalidate]]

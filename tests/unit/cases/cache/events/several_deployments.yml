@@ -1,3 +1,3 @@
 deployments: [cache, feeds]
 says: {family: message}
-errors: ["cache_invalidate: is missing; write a deployment with key families (cache, feeds)"]
+errors: [[CACHE_DEPLOYMENT_REQUIRED, cache_invalidate, 'cache, feeds']]

@@ -1,2 +1,2 @@
 says: {event: message_sent, flush: cache}
-errors: ["write one of event, family and flush, not event and flush"]
+errors: [[CACHE_TARGET_AMBIGUOUS, event, flush]]

@@ -1,4 +1,2 @@
 says: {event: mesage_sent}
-errors:
-  - "event: there is no mesage_sent; did you mean message_sent?; write one of user_updated, user_deleted, message_sent, \
-    message_updated, message_deleted, messages_read"
+errors: [[CACHE_EVENT_UNKNOWN, [mesage_sent, message_sent, user_updated, messages_read]]]

@@ -8,10 +8,10 @@ says:
     open: {key: 'o:{', ttl: 5}
     text: user:{id}
 errors:
-  - "Upper in cache_families: must be small letters, digits and underscores [a]"
-  - "blank in cache_families: key has a blank; write it without [a]"
-  - "none in cache_families: key is missing; write its pattern, such as user_profile:{user_id} [a]"
-  - "star in cache_families: key has a *; write a placeholder such as {user_id} for what differs [a]"
-  - "twice in cache_families: key has one placeholder twice; give each a name of its own [a]"
-  - "open in cache_families: key has '{', which is no placeholder; write one as {user_id} [a]"
-  - "text in cache_families: must be a mapping with description, key, type, ttl, jitter, invalidated_by, warm, or null [a]"
+  - [CACHE_FAMILY_NAME_INVALID, Upper, cache_families]
+  - [CACHE_PATTERN_HAS_WHITESPACE, blank, cache_families]
+  - [CACHE_PATTERN_MISSING, none, cache_families]
+  - [CACHE_PATTERN_HAS_WILDCARD, star, cache_families]
+  - [CACHE_PATTERN_DUPLICATE_PLACEHOLDER, twice, cache_families]
+  - [CACHE_PATTERN_INVALID_PLACEHOLDER, open, cache_families, "'{'"]
+  - [VAR_WRONG_TYPE, text, cache_families, [description, key, type, ttl, jitter, invalidated_by, warm]]

@@ -1,4 +1,4 @@
 says: {cache_families: {message: messages, News: {key: 'news:{id}', ttl: 60}}}
 errors:
-  - "message in cache_families: must be a mapping with description, key, type, ttl, jitter, invalidated_by, warm, or null [a]"
-  - "News in cache_families: must be small letters, digits and underscores [a]"
+  - [VAR_WRONG_TYPE, message, cache_families, [description, key, type, ttl, jitter, invalidated_by, warm]]
+  - [CACHE_FAMILY_NAME_INVALID, News, cache_families]

@@ -1,4 +1,4 @@
 says: {cache_metrics_rate: -4, cache_metrics_every: now and then}
 errors:
-  - "cache_metrics_rate: is -4; write keys a second, at least 1 [a]"
-  - "cache_metrics_every: must be a time span of systemd, such as 15min, not 'now and then' [a]"
+  - [VAR_OUT_OF_RANGE, cache_metrics_rate, -4]
+  - [CACHE_INTERVAL_INVALID, cache_metrics_every, now and then]

@@ -1,2 +1,2 @@
 says: {cache_families: {unread_count: {invalidated_by: {message_sent: ['unread:{user2}']}}}}
-errors: ["unread_count in cache_families: invalidated_by message_sent: unread:{user2} matches no key of unread_count:{user_id} [a]"]
+errors: [[CACHE_RULE_NEVER_MATCHES, unread_count, cache_families, message_sent, ['unread:{user2}', 'unread_count:{user_id}']]]

@@ -1,5 +1,5 @@
 says: {cache_ttls: {CACHE_USER_TTL: 0, CACHE_NEWS_TTL: soon}, cache_families: {message: {ttl: 0}}}
 errors:
-  - "CACHE_USER_TTL in cache_ttls: is 0, with which no key would live; write at least 1 [a]"
-  - "CACHE_NEWS_TTL in cache_ttls: must be a whole number of seconds, not 'soon' [a]"
-  - "message in cache_families: ttl is 0, with which no key would live; write at least 1 [a]"
+  - [VAR_OUT_OF_RANGE, CACHE_USER_TTL, cache_ttls, 0]
+  - [VAR_WRONG_TYPE, CACHE_NEWS_TTL, cache_ttls, soon]
+  - [VAR_OUT_OF_RANGE, message, cache_families, ttl, 0]

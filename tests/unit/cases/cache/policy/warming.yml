@@ -8,15 +8,15 @@ says:
     user_online: {warm: []}
     unread_count: {warm: {sql: SELECT user_id AS value_user_id FROM users, every: now and then, existing: kept, after: restart}}
 errors:
-  - "user_profile in cache_families: warm has no key 'evry'; did you mean every? [a]"
-  - "user_profile in cache_families: warm after: there is no reboot; write restart or failover [a]"
-  - "user_profile in cache_families: warm sql: has no column value; write SELECT ... AS value [a]"
-  - "message in cache_families: warm needs either sql or file [a]"
-  - "message in cache_families: warm file: must be an absolute path, such as {{ inventory_dir }}/warm/users.jsonl, not 'messages.jsonl' [a]"
-  - "unread_count in cache_families: warm after: must be a list of restart and failover, or [] [a]"
-  - "unread_count in cache_families: warm every: must be a time span of systemd, such as 15min, not 'now and then' [a]"
-  - "unread_count in cache_families: warm existing: must be keep or replace, not 'kept' [a]"
-  - "unread_count in cache_families: warm sql: has no column value; write SELECT ... AS value [a]"
-  - "online_users in cache_families: warm needs a type, string, hash, list, set or zset, for the command that writes a value [a]"
-  - "online_users in cache_families: warm parameters: are those of a query, and a file has none [a]"
-  - "user_online in cache_families: warm must be a mapping with sql, parameters, file, every, after, existing, or null [a]"
+  - [VAR_UNKNOWN_KEY, user_profile, cache_families, [evry, every]]
+  - [VAR_INVALID_CHOICE, user_profile, cache_families, reboot, restart, failover]
+  - [CACHE_WARM_COLUMN_MISSING, user_profile, cache_families, value]
+  - [CACHE_WARM_SOURCE_INVALID, message, cache_families]
+  - [VAR_PATH_NOT_ABSOLUTE, message, cache_families, messages.jsonl]
+  - [CACHE_WARM_TRIGGERS_NOT_LIST, unread_count, cache_families]
+  - [CACHE_INTERVAL_INVALID, unread_count, cache_families, now and then]
+  - [VAR_INVALID_CHOICE, unread_count, cache_families, kept]
+  - [CACHE_WARM_COLUMN_MISSING, unread_count, cache_families, value]
+  - [CACHE_WARM_TYPE_UNSUPPORTED, online_users, cache_families, [string, hash, list, set, zset]]
+  - [CACHE_WARM_PARAMETERS_WITHOUT_SQL, online_users, cache_families]
+  - [VAR_WRONG_TYPE, user_online, cache_families, [sql, parameters, file, every, after, existing]]

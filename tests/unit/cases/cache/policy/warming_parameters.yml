@@ -6,7 +6,7 @@ says:
     user_online: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE b LIKE ''x%''', every: 1h 30min}}
     unread_count: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE b LIKE %(a)s', parameters: {a: [1]}}}
 errors:
-  - "user_profile in cache_families: warm parameters: since is missing, which the query names; did you mean sinse? [a]"
-  - "user_profile in cache_families: warm parameters: the query does not name sinse; write %(sinse)s where it belongs [a]"
-  - "user_profile in cache_families: warm sql: has a percent sign that is no parameter; write %% for it [a]"
-  - "unread_count in cache_families: warm parameters: must be a mapping of the names in the query to values [a]"
+  - [CACHE_WARM_PARAMETER_MISSING, user_profile, cache_families, [since, sinse]]
+  - [CACHE_WARM_PARAMETER_UNUSED, user_profile, cache_families, '%(sinse)s']
+  - [CACHE_WARM_PERCENT_UNESCAPED, user_profile, cache_families, '%%']
+  - [CACHE_WARM_PARAMETERS_INVALID, unread_count, cache_families]

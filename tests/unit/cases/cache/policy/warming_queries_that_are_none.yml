@@ -9,8 +9,8 @@ says:
     user_email: {warm: {}}
     user_username: {warm: {sql: 'SELECT username, 1 AS value FROM a', parameters: {}, after: [], every: 15min, existing: replace}}
 errors:
-  - "user_profile in cache_families: warm sql: must be a query whose columns are the placeholders of the key, and value [a]"
-  - "user_email in cache_families: warm needs either sql or file [a]"
-  - "message in cache_families: warm sql: must be a query whose columns are the placeholders of the key, and value [a]"
-  - "unread_count in cache_families: warm parameters: must be a mapping of the names in the query to values [a]"
-  - "user_online in cache_families: warm file: must be an absolute path, such as {{ inventory_dir }}/warm/users.jsonl, not 7 [a]"
+  - [CACHE_WARM_SQL_INVALID, user_profile, cache_families]
+  - [CACHE_WARM_SOURCE_INVALID, user_email, cache_families]
+  - [CACHE_WARM_SQL_INVALID, message, cache_families]
+  - [CACHE_WARM_PARAMETERS_INVALID, unread_count, cache_families]
+  - [VAR_PATH_NOT_ABSOLUTE, user_online, cache_families, 7]
