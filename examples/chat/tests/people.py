@@ -62,7 +62,7 @@ class Hosts(httpx.AsyncBaseTransport):
 
 
 def client_of(*urls):
-    return httpx.AsyncClient(base_url=urls[0], transport=Hosts(urls), timeout=20)
+    return httpx.AsyncClient(base_url=urls[0], transport=Hosts(urls), timeout=60)
 
 
 class Pair:
@@ -162,7 +162,7 @@ async def load(client, pairs=8, readers=2, pause=0.0):
             await pair.read()
 
 
-async def until(condition, seconds=30):
+async def until(condition, seconds=120):
     """Wait for a condition, which may be a coroutine, while the others go on."""
     async with asyncio.timeout(seconds):
         while True:

@@ -187,6 +187,12 @@ def test_without_a_cache_every_endpoint_answers(folder, env, database, ports):
     program.stop()
 
 
+def count_connections(database):
+    query = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
+    with database.connect() as connection:
+        return connection.execute(query).fetchone()[0]
+
+
 def test_when_the_database_is_stopped(url, database):
     """The database decides: a 503 that says no more than that, and everything as before when it is back."""
 
@@ -198,8 +204,10 @@ def test_when_the_database_is_stopped(url, database):
             await asyncio.gather(*[one.ask("GET", f"{one.with_(other)}/messages?limit=3") for _each in range(100)])
             database.stop(signal.SIGQUIT)
             database.start()
-            async with asyncio.timeout(5):
-                await one.ask("GET", f"{one.with_(other)}/messages?limit=3")
+            # The pool must reconnect without a request: its minimum of four connections, and one for LISTEN.
+            await until(lambda: count_connections(database) >= 5)
+            answer = await client.get(f"{one.with_(other)}/messages?limit=3", headers=one.headers)
+            assert answer.status_code == 200
             database.stop(signal.SIGQUIT)
             asked = client.get("/health"), client.get("/unread-count", headers=one.headers)
             answers = await asyncio.gather(*asked)

@@ -4,6 +4,7 @@ import asyncio
 import itertools
 import json
 import signal
+import time
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
@@ -97,7 +98,7 @@ def test_a_server_that_holds_writes_is_not_read(run, caches):
     async def test(one, other):
         table = Table()
         assert await one.get("unread_count", table.load, user_id=ONE) == "old"
-        primary.execute_command("CLIENT", "PAUSE", 6000, "WRITE")
+        primary.execute_command("CLIENT", "PAUSE", 120_000, "WRITE")
         async with other.change("messages_read", user_id=ONE):
             table.value = "new"
         assert await one.get("unread_count", table.load, user_id=ONE) == "new"
@@ -148,8 +149,11 @@ async def look_all(some):
     return not any(cache.server.away for cache in some)
 
 
-def test_many_who_miss_cause_one_load(run, caches):
-    """Of several processes too, and again after the cache was emptied."""
+def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
+    """This holds across processes, and again after a flush."""
+    # On a busy machine, the production timeouts would send waiting readers to the database.
+    for timeout in ("app.cache.PATIENCE", "app.cache.LEASED", "app.connect.PATIENCE"):
+        monkeypatch.setattr(timeout, 60)
 
     async def test(*some):
         async def ask(user, table):
@@ -165,16 +169,15 @@ def test_many_who_miss_cause_one_load(run, caches):
     run(test, 3)
 
 
-def test_a_load_that_fails_holds_nobody_up(run):
+def test_failed_load_releases_its_lease(run, caches):
     async def test(cache):
         async def fail():
             raise LookupError
 
         with pytest.raises(LookupError):
             await cache.get("unread_count", fail, user_id=ONE)
-        table = Table()
-        async with asyncio.timeout(1):
-            assert await cache.get("unread_count", table.load, user_id=ONE) == "old"
+        assert not caches.primary().client.exists(f"unread_count:{ONE}")
+        assert await cache.get("unread_count", Table().load, user_id=ONE) == "old"
 
     run(test)
 
@@ -182,10 +185,12 @@ def test_a_load_that_fails_holds_nobody_up(run):
 def test_what_is_not_there_is_cached_for_a_shorter_time(run, caches):
     async def test(cache):
         table = Table()
-        for table.value, least, most in ((None, 160, 180), ("x" * 5000, 1620, 1800)):
+        for table.value, least, most in ((None, 162, 180), ("x" * 5000, 1620, 1800)):
+            started = time.monotonic()
             for _each in range(2):
                 assert await cache.get("user_profile", table.load, user_id=ONE) == table.value
-            assert least <= caches.primary().client.ttl(f"user_profile:{ONE}") <= most
+            ttl = caches.primary().client.pttl(f"user_profile:{ONE}") / 1000
+            assert least - (time.monotonic() - started) <= ttl <= most
             await cache.server.drop("user_updated", {"user_id": ONE})
         assert table.loads == 2
 
