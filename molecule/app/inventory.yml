@@ -16,8 +16,9 @@ all:
             redis_mode: sentinel
             redis_sentinel_config: {down-after-milliseconds: 2000}
           hosts:
-            cache1: {ansible_host: 10.213.18.11}
-            cache2: {ansible_host: 10.213.18.12}
+            # These two share their machines with the application.
+            cache1: {ansible_host: 10.213.18.31}
+            cache2: {ansible_host: 10.213.18.32}
             cache3: {ansible_host: 10.213.18.13}
     citus:
       vars:

@@ -18,6 +18,8 @@ event = EVENTS.event
 PAIRS = 70
 # Seconds in which a database that is restarted in order takes nobody.
 RESTARTED = 15
+# Maximum time without a cache after Sentinel has detected the loss of the primary.
+CACHE_RECOVERY_SECONDS = 4
 
 
 class People(Chatting):
@@ -92,8 +94,10 @@ def switchover(platform):
 def primary_gone(platform):
     from events import primary_gone as gone
 
+    detection_seconds = platform.primary().vars["redis_sentinel_config"]["down-after-milliseconds"] / 1000
     gone(platform)
     platform.wait_for_status("ok")
+    assert platform.load.spent("degraded") <= detection_seconds + CACHE_RECOVERY_SECONDS, platform.without_cache()
     return platform.without_cache()
 
 

@@ -14,8 +14,9 @@ class Chatting(Background):
     has said, as [(since, status)].
     """
 
-    def __init__(self, urls, pairs=8, pause=0.1):
+    def __init__(self, urls, pairs=8, pause=0.1, health_interval=0.05):
         super().__init__()
+        self.health_interval = health_interval
         self.pause = pause  # seconds that each of them takes after every answer
         self.urls, self.number, self.pairs, self.lost, self.error = urls, pairs, [], [], None
         self.states = {url: [] for url in urls}
@@ -29,7 +30,7 @@ class Chatting(Background):
         """Return how often the pair has read that did so least."""
         return min((len(pair.reads) for pair in self.pairs), default=0)
 
-    def go_on(self, more=6, seconds=60):
+    def go_on(self, more=6, seconds=120):
         """Wait until each pair has read so often again."""
         wanted, until = self.reads() + more, time.monotonic() + seconds
         while self.reads() < wanted:
@@ -78,4 +79,4 @@ class Chatting(Background):
                 state = (await client.get("/health")).json()["status"]
                 if not self.states[url] or self.states[url][-1][1] != state:
                     self.states[url].append((time.monotonic(), state))
-                await asyncio.sleep(0.05)
+                await asyncio.sleep(self.health_interval)

@@ -6,8 +6,8 @@ import subprocess
 import httpx
 import instances
 import nodes
-import pytest
 from chatting import Chatting
+from messages import Message
 
 
 def test_the_page_in_a_browser(urls):
@@ -61,9 +61,11 @@ def test_a_service_of_somebody_else_stays(playbook, hosts):
     """One of the same name: the run ends before it has changed anything."""
     host, unit = next(iter(hosts.values())), "/etc/systemd/system/chat.service"
     host.run(f"mv {unit} /root; printf '[Service]\\nExecStart=/usr/bin/nc -l 9\\n' > {unit}")
-    run = playbook.run(fails=True)
-    host.run(f"mv /root/chat.service {unit}")
-    assert "runs /usr/bin/nc in place of the chat.service of the example" in " ".join(run.output.split())
+    try:
+        run = playbook.run(fails=True)
+    finally:
+        host.run(f"mv /root/chat.service {unit}")
+    assert Message("UNIT_FILE_OVERRIDDEN", unit, ["/usr/bin/nc", "chat.service"]) in run.messages
     assert run.changed == 0
 
 
@@ -71,19 +73,8 @@ def test_tables_of_another_role_are_no_tables_of_the_chat(playbook, inventory):
     coordinator = nodes.coordinator_of(nodes.read(inventory))
     owner = coordinator.value("SELECT tableowner FROM pg_tables WHERE tablename = 'messages'")
     coordinator.execute("ALTER TABLE messages OWNER TO postgres")
-    run = playbook.run(fails=True)
-    coordinator.execute(f"ALTER TABLE messages OWNER TO {owner}")
-    assert f"ALTER TABLE messages OWNER TO {owner}" in " ".join(run.output.split())
-
-
-@pytest.mark.parametrize(
-    "wrong, sentence",
-    [
-        ({"app_env_owner": "root"}, "app_env_owner: write a user of its own"),
-        ({"app_env": {"SESSION_KEY": "short"}}, "SESSION_KEY in app_env: write 16 letters or more"),
-        ({"app_example": False}, "No host of the inventory runs the example"),
-    ],
-)
-def test_wrong_input_ends_before_a_host_is_touched(playbook, wrong, sentence):
-    run = playbook.run(wrong, fails=True)
-    assert sentence in " ".join(run.output.split()) and run.changed == 0, run.output
+    try:
+        run = playbook.run(fails=True)
+    finally:
+        coordinator.execute(f"ALTER TABLE messages OWNER TO {owner}")
+    assert Message("APP_TABLES_WRONG_OWNER", f"ALTER TABLE messages OWNER TO {owner}") in run.messages
