@@ -9,7 +9,7 @@ def as_the_inventory_says(everyone):
     """Override the shared teardown run: these tests restore their own settings, so only keys need removing."""
     yield
     for instance in everyone.values():
-        if wait_for(instance.role, 120) == "master":
+        if instance.redis().execute_command("ROLE")[0] == "master":
             instance.redis().flushall()
 
 

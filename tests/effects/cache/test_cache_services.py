@@ -25,7 +25,7 @@ set -e
 cd /etc/postgresql/*/main
 echo 'host postgres cache_reader samenet scram-sha-256' >> pg_hba.conf
 echo "listen_addresses = '*'" > conf.d/lab.conf
-pg_ctlcluster $(basename $(dirname $PWD)) main restart
+pg_ctlcluster $(ls /etc/postgresql) main restart
 runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'
 CREATE TABLE IF NOT EXISTS users AS SELECT n AS user_id, 'user' || n AS username FROM generate_series(1, {USERS}) n;
 DROP ROLE IF EXISTS cache_reader;
@@ -42,7 +42,7 @@ def variables(everyone, tmp_path_factory):
     path = tmp_path_factory.mktemp("warm") / "messages.jsonl"
     path.write_text("".join(json.dumps({"message_id": number, "value": "x"}) + "\n" for number in range(ROWS)))
     usernames = "SELECT username, user_id AS value FROM users"
-    return {
+    yield {
         "cache_warm_database": {"host": database.address, "name": "postgres", "user": "cache_reader"},
         "cache_warm_password": READER_PASSWORD,
         "cache_families": {
@@ -52,6 +52,7 @@ def variables(everyone, tmp_path_factory):
             "message": {"ttl": 3600, "warm": {"file": str(path), "after": ["failover"]}},
         },
     }
+    database.run("pg_ctlcluster $(ls /etc/postgresql) main stop")
 
 
 @pytest.fixture(scope="module", autouse=True)
