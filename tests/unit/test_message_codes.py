@@ -1,0 +1,79 @@
+"""Failures carry a stable code, and tests refer only to codes that exist."""
+
+import ast
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, with_context, with_default
+from generator.codes import code_sources
+from messages import Message, messages_in
+
+ROOT = Path(__file__).resolve().parents[2]
+FAILURES = {"Refused", "LosesData", "Failed", "BackupFailed", "Wrong", "fail_json", "warn"}
+
+
+def leading_literal(node):
+    """Return the literal text that an expression starts with, or "" if it starts with a computed value."""
+    if isinstance(node, ast.JoinedStr):
+        return leading_literal(node.values[0])
+    if isinstance(node, ast.BinOp):
+        return leading_literal(node.left)
+    return str(node.value) if isinstance(node, ast.Constant) else ""
+
+
+def test_literal_failure_messages_in_plugins_have_codes():
+    messages = [
+        (path.name, leading_literal(argument))
+        for path in ROOT.glob("plugins/**/*.py")
+        for call in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+        if isinstance(call, ast.Call) and getattr(call.func, "attr", getattr(call.func, "id", "")) in FAILURES
+        for argument in [*call.args[:1], *(keyword.value for keyword in call.keywords if keyword.arg == "msg")]
+    ]
+    assert len(messages) > 100
+    assert [(name, text) for name, text in messages if text and not CODE.match(text)] == []
+
+
+def failure_messages(tasks):
+    for task in tasks:
+        for section in ("tasks", "block", "rescue", "always"):
+            yield from failure_messages(task.get(section, []))
+        for action, option in (("ansible.builtin.fail", "msg"), ("ansible.builtin.assert", "fail_msg")):
+            if action in task:
+                yield task[action].get(option, "")
+
+
+def test_literal_failure_messages_in_tasks_have_codes():
+    paths = [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]
+    messages = [text for path in paths for text in failure_messages(yaml.safe_load(path.read_text(encoding="utf-8")))]
+    assert messages
+    assert [text for text in messages if not CODE.search(text) and not text.startswith("{{")] == []
+
+
+def test_negative_assertions_use_existing_codes():
+    """A misspelled code would make `not in` pass forever."""
+    pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
+    used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
+    assert used - set(code_sources()) == set()
+
+
+def test_wrapping_keeps_the_code_first():
+    assert with_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
+    assert with_default("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
+    assert with_default("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
+
+
+@pytest.mark.parametrize(
+    ("message", "matches"),
+    [
+        (Message("SET_VALUE", 20, "hz"), True),
+        (Message("SET_VALUE", ["hz", 10, 20]), True),
+        (Message("SET_VALUE", ["hz", 20, 10]), False),
+        (Message("SET_VALUE", 2), False),
+        (Message("SET_VALUE", "redis.conf"), False),
+        (Message("FILE_WRITE", "hz"), False),
+    ],
+)
+def test_matcher_requires_code_and_values(message, matches):
+    assert (message in messages_in("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches
