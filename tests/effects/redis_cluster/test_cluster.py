@@ -1,7 +1,5 @@
 """The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
 
-from concurrent.futures import ThreadPoolExecutor
-
 import faults
 import instances
 import pytest
@@ -41,9 +39,10 @@ def test_live_change_and_switchover_lose_no_writes(playbook, cluster):
 @pytest.mark.smoke
 def test_backup_restores_all_shards(playbook, cluster, spare):
     data, rules = cluster.populate(600), cluster.acl_rules()
+    repository = Backups(cluster.nodes[0], spare)
+    earlier_snapshots = set(repository.snapshots())
     playbook.run({"redis_backup_now": "feed"}, name="redis_backup")
-    with ThreadPoolExecutor(6) as pool:
-        assert sum(pool.map(lambda node: Backups(node, spare).run("verify")["took"], cluster.nodes)) == 3
+    assert len(set(repository.snapshots()) - earlier_snapshots) == 3
     cluster.flush()
     cluster.client().set("stray", 1)
     run = playbook.run({"redis_restore": "feed", "redis_restore_from": "latest"}, name="redis_restore")
