@@ -4,6 +4,7 @@ Each row has a number of its own. One whose reply was lost may be there or not: 
 attempt has the next number.
 """
 
+import contextlib
 import threading
 import time
 
@@ -94,3 +95,12 @@ def prepare(connection):
     """Make the conversations that the writers write into."""
     rows = ", ".join(f"({number})" for number in range(1, CONVERSATIONS + 1))
     connection.execute(f"INSERT INTO conversations (conversation_id) VALUES {rows} ON CONFLICT DO NOTHING")
+
+
+@contextlib.contextmanager
+def uninterrupted(connection_options):
+    """Write during the block, then assert that no write failed and no acknowledged row is missing."""
+    with Load(connection_options, rate=20) as load:
+        yield
+        load.wait_steady(10)
+    assert (load.errors, load.missing()) == ([], []), load.summary()

@@ -1,41 +1,29 @@
-"""What the stand-in answers, asked in a database of its own on the hosts of --ansible-inventory.
+"""Behaviour that the stand-in must share with real Citus. The tests use one cluster and run in file order."""
 
-They are hosts of the groups citus_coordinator and citus_worker (two workers at least) that have PostgreSQL with Citus,
-or with the stand-in, and reach each other as postgres. All but the first test hold for both.
-"""
+import subprocess
 
-import shlex
-
-import apt_archive
+import citus_packages
 import pytest
+from local_citus import DATABASE, LocalCitus
 
-DATABASE = "standin"
 FINISHED = "SELECT state FROM citus_rebalance_status()"
 
 
 class Node:
-    """A server of the cluster; `sql` is asked as postgres on its host."""
+    """Runs statements with psql, so that results include notices."""
 
-    def __init__(self, host):
-        self.host = host
-        self.address = host.address
-        self.port = self.sql("SHOW port", database="postgres")
-        self.at = f"'{self.address}', {self.port}"
+    def __init__(self, server):
+        self.address, self.at = server.address, f"'{server.address}', {server.port}"
+        conninfo = f"host={server.socket_dir} port={server.port} user={server.user} dbname={DATABASE}"
+        self._psql = [server.bin_dir / "psql", "-XqAt", "-d", conninfo, "-c"]
 
-    def ask(self, statement, database=DATABASE):
-        return self.host.host.run(
-            f"cd / && sudo -u postgres psql -XqAt -v ON_ERROR_STOP=1 -d {database} -c {shlex.quote(statement)} 2>&1"
-        )
-
-    def sql(self, statement, database=DATABASE):
-        done = self.ask(statement, database)
-        assert done.rc == 0, f"{statement}: {done.stdout}"
+    def sql(self, statement, fails=False):
+        done = subprocess.run([*self._psql, statement], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        assert bool(done.returncode) == fails, f"{statement}: {done.stdout}"
         return done.stdout.strip()
 
     def refused(self, statement):
-        done = self.ask(statement)
-        assert done.rc != 0, f"{statement} was taken: {done.stdout}"
-        return done.stdout
+        return self.sql(statement, fails=True)
 
 
 class Cluster:
@@ -55,25 +43,14 @@ class Cluster:
 
 
 @pytest.fixture(scope="module")
-def cluster(pytestconfig):
-    inventory = pytestconfig.getoption("ansible_inventory")
-    assert inventory, "which inventory? --ansible-inventory=PATH"
-    (coordinator,) = [Node(host) for host in apt_archive.hosts(inventory, "citus_coordinator")]
-    workers = [Node(host) for host in apt_archive.hosts(inventory, "citus_worker")]
-    everyone = [*workers, coordinator]
-    for node in everyone:
-        node.sql(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)", database="postgres")
-        node.sql(f"CREATE DATABASE {DATABASE}", database="postgres")
-        node.sql("CREATE EXTENSION citus")
-    yield Cluster(coordinator, workers)
-    for node in everyone:
-        node.sql(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)", database="postgres")
+def cluster(template):
+    with LocalCitus(template) as local:
+        yield Cluster(Node(local.coordinator), [Node(local.start_worker()) for _ in range(2)])
 
 
-def test_it_calls_itself_a_stand_in(cluster):
-    if "stand-in" not in cluster.sql("SELECT citus_version()"):
-        pytest.skip("this is Citus itself")
-    assert "stand-in" in cluster.sql("SELECT comment FROM pg_available_extensions WHERE name = 'citus'")
+def test_only_the_stand_in_identifies_as_a_stand_in(cluster):
+    for query in ("SELECT citus_version()", "SELECT comment FROM pg_available_extensions WHERE name = 'citus'"):
+        assert ("stand-in" in cluster.sql(query)) != citus_packages.source().is_real
 
 
 def test_nodes_are_added_once_and_see_each_other(cluster):
@@ -88,7 +65,7 @@ def test_nodes_are_added_once_and_see_each_other(cluster):
     assert health.splitlines() == ["t"] * nodes**2
 
 
-def test_a_worker_and_a_stranger_are_refused(cluster):
+def test_rejects_node_changes_on_workers_and_for_unknown_nodes(cluster):
     worker = cluster.workers[0]
     assert "operation is not allowed on this node" in worker.refused(f"SELECT citus_remove_node({worker.at})")
     assert "does not exist" in cluster.refused("SELECT citus_remove_node('192.0.2.1', 5432)")
@@ -99,7 +76,7 @@ def test_a_node_without_the_extension_is_not_added(cluster):
     worker = cluster.workers[-1]
     cluster.sql(f"SELECT citus_remove_node({worker.at})")
     assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == len(cluster.workers) + 1, (
-        "it was told of its removal"
+        "a removed worker keeps its metadata"
     )
     worker.sql("DROP EXTENSION citus")
     assert "assign_distributed_transaction_id" in cluster.refused(f"SELECT citus_add_node({worker.at})")
