@@ -5,6 +5,7 @@ import re
 import shlex
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 
 import faults
@@ -42,7 +43,7 @@ def environment(told):
         words = [word for word in told.get(option, "").split() if not word.startswith(("file:", "/"))]
         if words:
             known[f"PIP_{option.upper().replace('-', '_')}"] = " ".join(words)
-    return {**known, **({"PIP_CERT": "/opt/controller/ca.pem"} if "cert" in told else {})}
+    return {**known, **({"PIP_CERT": "/opt/pip-ca.pem"} if "cert" in told else {})}
 
 
 class Controller:
@@ -77,7 +78,7 @@ def controller(inventory):
     found.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client")
     told = settings_of_pip()
     if "cert" in told:
-        faults.podman("cp", told["cert"], f"{found.container}:/opt/controller/ca.pem")
+        faults.podman("cp", told["cert"], f"{found.container}:/opt/pip-ca.pem")
     found.run("python3 -m venv /opt/controller/venv")
     found.of_pip = environment(told)
     found.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **found.of_pip)
@@ -127,6 +128,11 @@ def test_unit_tests_pass(controller):
     controller.run(f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.of_pip)
     listed = subprocess.run(["git", "ls-files"], cwd=instances.ROOT, capture_output=True, text=True, check=True)
     controller.copy(listed.stdout.splitlines())
+    # ansible-core does not include the collection that the certificate code depends on.
+    community = "/opt/controller/collections/ansible_collections/community"
+    controller.run(f"mkdir -p {community}")
+    crypto = Path(sysconfig.get_path("purelib"), "ansible_collections/community/crypto").resolve()
+    faults.podman("cp", str(crypto), f"{controller.container}:{community}/")
     command = shlex.join(["pytest", "-q", "-p", "no:cacheprovider", *(f"tests/unit/{name}" for name in UNIT_TESTS)])
     output = controller.run(f"cd /opt/controller && . venv/bin/activate && {command} || true")
     summary = output.splitlines()[-1]
