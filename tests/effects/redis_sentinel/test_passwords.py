@@ -44,6 +44,7 @@ def test_env_file_contains_sentinel_connection_settings(playbook, cache, app_hos
     assert env["REDIS_SENTINEL_MASTER"] == "cache"
     assert env["REDIS_SENTINELS"] == ",".join(f"{each.address}:{each.sentinel_port}" for each in cache.values())
 
+    assert playbook.run(name="app_env").changed == 0
     run = playbook.check({"redis_sentinel_password": NEW["redis_sentinel_password"]}, ["-vvv"], name="app_env")
     assert run.changed == 1
     assert "another#of" not in run.output
@@ -90,6 +91,7 @@ def test_rotation_rejects_no_client(playbook, everyone, sentinels, app_hosts):
         rotate({"app_env_restart": "touch /run/restarted"})
     for application in (cache_app, sessions_app):
         assert application.errors == [] and application.connections > 20
+        application.host.check_output("rm /run/restarted")
     assert find_accepting_servers(NEW) == set()
 
     refused = rotate({}, fails=True)

@@ -49,7 +49,7 @@ def assert_change_survives_restart(cache):
 def test_repairs_manual_changes(cache):
     pids, [quorum] = read_pids(cache), cache.read_monitor_values("quorum")
     for sentinel in cache.sentinels:
-        sentinel.call("SENTINEL", "SET", "cache", "quorum", 1, "auth-pass", "somebody's")
+        sentinel.call("SENTINEL", "SET", "cache", "quorum", 1, "auth-pass", "it's-wrong")
         sentinel.call("SENTINEL", "CONFIG", "SET", "announce-port", 7)
     steps = [
         Message("SENTINEL_SET_CONFIG", ["announce-port", 7, cache.sentinels[0].port]),
