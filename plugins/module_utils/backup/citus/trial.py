@@ -14,6 +14,7 @@ import time
 
 from ...citus import client
 from ..errors import BackupFailed
+from .job import USER
 
 # What a restore writes into postgresql.auto.conf, which nobody needs afterwards.
 OF_RECOVERY = (
@@ -45,7 +46,7 @@ class Trial:
         os.makedirs(self._work, mode=0o700)
         path = os.path.join(self._work, "postgresql.conf")
         for name, text in (
-            ("hba.conf", "local all postgres peer\n"),
+            ("hba.conf", f"local all {USER} peer\n"),
             ("ident.conf", ""),
             ("postgresql.conf", self._settings()),
         ):
@@ -101,7 +102,7 @@ class Trial:
 
     def database(self, name=None):
         """Return a connection, which closes at the end of a with statement."""
-        where = {"port": PORT, "socket_dir": self._work, "user": "postgres", "database": name or self._database}
+        where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
         return contextlib.closing(client.connect(where))
 
     def settle(self, addresses):

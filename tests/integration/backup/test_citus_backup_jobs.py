@@ -1,0 +1,106 @@
+"""Backups, restore points and verification of a Citus cluster with a local pgBackRest repository."""
+
+import multiprocessing
+import os
+from concurrent.futures import ProcessPoolExecutor
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job, point, stanza, take, trial, verify
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
+from local_citus import DATABASE, LocalCitus, node_template
+from local_postgres import OS_USER
+from messages import Message, raises
+
+OPERATIONS = {"stanza": stanza, "full": take, "point": point, "verify": verify}
+
+
+def run_as_server_user(operation, settings, directory):
+    if os.geteuid() == 0:
+        os.setgid(OS_USER.pw_gid)
+        os.setuid(OS_USER.pw_uid)
+    job.SOCKETS = directory
+    job.USER = trial.USER = OS_USER.pw_name
+    current = job.Job(settings, directory, directory)
+    current.verb = operation
+    return OPERATIONS[operation].main(current)
+
+
+def run_job(cluster, node, operation):
+    """Run a backup job in a child process, and return its result or raise its exception."""
+    settings = {
+        "deployment": DATABASE,
+        "stanza": node.name,
+        "config": str(node.directory / "pgbackrest.conf"),
+        "data_dir": str(node.data_dir),
+        "binaries": str(node.bin_dir),
+        "port": node.port,
+        "coordinates": node is cluster.coordinator,
+        "coordinator": cluster.coordinator.inventory_entry(),
+        "nodes": [{**each.inventory_entry(), "stanza": each.name} for each in cluster.nodes],
+        "shown": str(repository_of(cluster)),
+        "pause_workers": False,
+        "metrics": "",
+    }
+    with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
+        return pool.submit(run_as_server_user, operation, settings, str(node.directory)).result()
+
+
+def repository_of(cluster):
+    return cluster.coordinator.directory / "repository"
+
+
+def enable_archiving(cluster, node):
+    declared = {
+        "repository": {"type": "posix", "path": str(repository_of(cluster))},
+        "password": "repository-password",
+        "options": {"compress-level": 1, "job-retry": 0, "spool-path": str(node.directory / "spool")},
+    }
+    paths = {"data_dir": node.data_dir, "socket_dir": node.socket_dir, "lock_dir": node.directory / "locks"}
+    config = node.directory / "pgbackrest.conf"
+    config.write_text(backup.settings(declared, {"stanza": node.name, "port": node.port, **paths}))
+    command = f"pgbackrest --config={config} --stanza={node.name} archive-push %p"
+    node.configure({"archive_mode": "on", "archive_command": command})
+    # pgBackRest requires template0, which node_template() drops.
+    node.sql("CREATE DATABASE template0 TEMPLATE postgres STRATEGY file_copy", database="postgres")
+    node.restart()
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    """A coordinator and a worker, each with a full backup."""
+    with node_template() as template, LocalCitus(template) as created:
+        created.start_worker()
+        for node in created.nodes:
+            enable_archiving(created, node)
+        created.run("citus_node")
+        for node in created.nodes:
+            run_job(created, node, "stanza")
+            run_job(created, node, "full")
+        yield created
+
+
+def test_verification_replays_wal_exactly_to_restore_point(cluster):
+    coordinator = cluster.coordinator
+    coordinator.sql("CREATE TABLE events AS SELECT generate_series(1, 1234) AS id")
+    name = run_job(cluster, coordinator, "point")["name"]
+    coordinator.sql("DELETE FROM events")
+    # This job switches to a new WAL segment and waits until the deletion is archived.
+    run_job(cluster, coordinator, "stanza")
+    assert run_job(cluster, coordinator, "verify")["text"] == Message("BACKUP_VERIFY", name, 1234)
+    assert list(coordinator.directory.glob("*verify*")) == []
+
+
+def test_verification_detects_flipped_bit_until_next_backup(cluster):
+    [worker] = cluster.workers
+    bundles = repository_of(cluster).glob(f"backup/{worker.name}/*F/bundle/*")
+    bundle = max(bundles, key=lambda path: path.stat().st_size)
+    data = bytearray(bundle.read_bytes())
+    data[20] ^= 1  # The first block after the encryption header.
+    bundle.write_bytes(data)
+    with raises(BackupFailed, "BACKUP_REPOSITORY_CORRUPT"):
+        run_job(cluster, worker, "verify")
+
+    label = run_job(cluster, worker, "full")["label"]
+    run_job(cluster, cluster.coordinator, "point")
+    assert run_job(cluster, worker, "verify")["text"] == Message("BACKUP_VERIFY", label)
