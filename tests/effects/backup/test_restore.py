@@ -19,6 +19,9 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     client = refill(sessions)
     client.bgrewriteaof()
     wait_for(lambda: not client.info("persistence")["aof_rewrite_in_progress"])
+    # Redis records each second once, so the new file gets its first timestamp in the next second.
+    rewritten_at = client.time()[0]
+    wait_for(lambda: client.time()[0] > rewritten_at + 1)
     client.set("before", 1)
     expected, target = contents(client), client.time()[0]
     wait_for(lambda: client.time()[0] > target + 1)

@@ -4,6 +4,7 @@ import contextlib
 import json
 import time
 import types
+from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
@@ -117,3 +118,11 @@ def test_the_one_that_was_verified_last_is_marked_alone(monkeypatch, capsys):
     restic.call = refuse
     verify._mark(job, snapshots, "3")
     assert capsys.readouterr().out == Message("BACKUP_TAG_FAILED", "the repository refuses it")
+
+
+def test_backup_from_newer_redis_is_not_reported_as_corrupt(monkeypatch, tmp_path):
+    (tmp_path / "manifest.json").write_text("{}")
+    monkeypatch.setattr(verify.aof, "check", mock.Mock(side_effect=Damaged("[BACKUP_AOF_CORRUPT]")))
+    monkeypatch.setattr(verify.rdb, "check", mock.Mock(side_effect=BackupFailed("[BACKUP_RDB_VERSION_UNSUPPORTED]")))
+    with raises(BackupFailed, "BACKUP_RDB_VERSION_UNSUPPORTED"):
+        verify.restored(mock.Mock(), {"id": "1"}, str(tmp_path))

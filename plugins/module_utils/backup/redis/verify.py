@@ -91,8 +91,9 @@ def restored(restic, snapshot, folder):
     restic.call("restore", snapshot["id"], "--target", folder)
     with open(os.path.join(folder, take.MANIFEST), encoding="utf-8") as file:
         manifest = json.load(file)
-    aof.check(folder)
+    # Check the RDB file first: redis-check-aof reports a newer format as corruption.
     found = rdb.check(os.path.join(folder, take.DUMP))
+    aof.check(folder)
     # what is stored is what was copied; restic has compared each block with its digest
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
