@@ -1,5 +1,6 @@
 """Conflicts on the host, failed starts, reboots and interrupted runs."""
 
+import json
 import subprocess
 
 import faults
@@ -27,10 +28,12 @@ def occupied_port(instance):
 
 
 @pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
-def test_rejects_occupied_port_and_missing_address(instance, occupied_port, playbook, options):
+def test_rejects_occupied_port_and_missing_address(instance, occupied_port, playbook, options, tmp_path):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
     change = {"redis_port": occupied_port, "redis_bind": ["127.0.0.1", "203.0.113.11"]}
-    run = playbook.run(change, ["--limit", instance.name, *options], fails=True)
+    overrides = tmp_path / "overrides.json"  # Extra variables would apply to all hosts.
+    overrides.write_text(json.dumps({"all": {"hosts": {instance.name: change}}}))
+    run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name, *options], fails=True)
     remedy = f"systemctl disable --now {OTHER_UNIT}"
     assert Message("HOST_PORT_IN_USE", occupied_port, instance, "/var/lib", remedy, "redis_port") in run.messages
     remedy = f"redis_bind: [127.0.0.1, {instance.address}]"
