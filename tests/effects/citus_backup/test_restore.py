@@ -104,7 +104,7 @@ def test_restores_exactly_to_restore_point_and_rolls_back(base_backups, playbook
         for name in cluster:
             assert run.steps(name) == planned.steps(name) != []
         assert_only_rotated_login_works(cluster)
-        restored = {row["message_id"] for row in coordinator.rows("SELECT message_id FROM messages")}
+        restored = set(coordinator.value("SELECT array_agg(message_id) FROM messages"))
         assert earlier <= restored and later and not later & restored
         if is_real_citus:
             first, second = coordinator.rows(REFERENCE_ROW_COPIES)
