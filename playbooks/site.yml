@@ -5,7 +5,7 @@
 #   ... --check --diff      prints what a run would do, and is the drift report
 #   ... --limit <host>      one host; the check still looks at all hosts of its machine
 #
-# Tags: those of redis.yml and redis_backup.yml and cache.yml and citus.yml and monitoring.yml, such as redis, redis_configure, citus, citus_tables.
+# Tags: those of redis.yml and redis_backup.yml and citus.yml and cache.yml and monitoring.yml, such as redis, redis_configure, citus, citus_tables.
 # The checks run with every tag.
 
 # The whole inventory before the first host is contacted: a mistake in what comes last must not be found when the rest has been
@@ -18,6 +18,8 @@
   vars:
     # the roles know the answer by this name
     __redis_observed: "{{ __observed }}"
+    # Before the first Citus play, a missing CA counts as drift.
+    __cache_ca_may_be_missing: true
     __site_is_redis: "{{ inventory_hostname in groups.redis | default([]) }}"
     __site_is_citus: "{{ inventory_hostname in groups.citus | default([]) }}"
     __site_doors: "{{ __firewall_check.machines[inventory_hostname].doors | default([]) }}"
@@ -117,12 +119,13 @@
   ansible.builtin.import_playbook: redis_backup.yml
   vars: {__health_is_stated_later: true}
 
-- name: Cache
-  ansible.builtin.import_playbook: cache.yml
-  vars: {__health_is_stated_later: true}
-
 - name: Citus
   ansible.builtin.import_playbook: citus.yml
+  vars: {__health_is_stated_later: true}
+
+# Cache warming needs the CA that the Citus play creates.
+- name: Cache
+  ansible.builtin.import_playbook: cache.yml
   vars: {__health_is_stated_later: true}
 
 - name: Monitoring

@@ -13,7 +13,8 @@ __cache_warm_database: >-
 __cache_warm_has_ca: "{{ __cache_warm_database != {} and __cache_warm_where.sslrootcert != '' }}"
 # with those that are trusted beside it while the nodes move from one to another
 __cache_warm_ca: >-
-  {{ lookup('ansible.builtin.file', __cache_warm_where.sslrootcert) ~ '\n'
+  {{ lookup('ansible.builtin.file', __cache_warm_where.sslrootcert,
+            errors='ignore' if __cache_ca_may_be_missing | default(ansible_check_mode) else 'strict') | default('', true) ~ '\n'
      ~ (__cache_warm_where.sslrootcert | dirname | cistern.core.trusted_authorities) if __cache_warm_has_ca else '' }}
 __cache_warm_job:
   name: "{{ __cache_name }}"
