@@ -1,4 +1,4 @@
-# A coordinator and two workers. The third worker joins with joined.yml and leaves again; `repository` serves the packages.
+# A coordinator and a worker. The tests add a second worker with joined.yml and remove it again. `repository` serves the packages.
 all:
   vars:
     lab_network: citus
@@ -17,8 +17,8 @@ all:
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         # a series holds several releases, so that the tests can go from one to the next
         citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
-        citus_password: 'throw-away#1\of$molecule {für} "dich"'
-        # the application, and this machine, whose tests are clients; the third worker is a stranger until it joins
+        citus_password: 'throw-away#1\of$citus {für} "dich"'
+        # The application host and the controller. The spare worker has no access until it joins.
         citus_clients: [10.213.7.10/32, 10.213.7.1/32]
         # the tables of inventories/lab/chat.sql; few shards, since each is moved one after the other
         citus_tables:
@@ -29,6 +29,14 @@ all:
           conversation_members: {column: conversation_id, colocate_with: conversation}
           messages: {column: conversation_id, colocate_with: conversation}
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-molecule"
+        citus_backup:
+          repository: {path: /srv/backup}
+          password: throw-away-backup-password
+          # No timer may fire during the tests.
+          full: yearly
+          differential: yearly
+          restore_point: yearly
+          verify: yearly
       children:
         citus_coordinator:
           hosts:
@@ -36,10 +44,9 @@ all:
         citus_worker:
           hosts:
             worker1: {ansible_host: 10.213.7.12}
-            worker2: {ansible_host: 10.213.7.13}
     spare:
       hosts:
-        worker3: {ansible_host: 10.213.7.14}
+        worker2: {ansible_host: 10.213.7.13}
     archive:
       hosts:
         repository: {ansible_host: 10.213.7.10}

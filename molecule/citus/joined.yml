@@ -1,4 +1,4 @@
-# Laid over inventory.yml: the third worker joins, and gets its share of the shards.
+# Overrides inventory.yml: the second worker joins, and the shards are rebalanced.
 all:
   children:
     citus:
@@ -6,4 +6,4 @@ all:
         citus_rebalance: true
     citus_worker:
       hosts:
-        worker3:
+        worker2:

@@ -1,4 +1,4 @@
-# A coordinator, two workers and one that joins, on PostgreSQL 15. See .config/molecule/config.yml for the rest.
+# A coordinator, a worker and a spare worker, on PostgreSQL 15. See .config/molecule/config.yml for the rest.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -1,7 +1,8 @@
-"""What a change or a fault does to a live Citus cluster: its nodes, the spare worker, a writer."""
+"""Fixtures of the citus scenario. The tests of a file run in order, and each file restores the inventory's state."""
 
 import chat_tables
 import citus_load
+import faults
 import nodes
 import pytest
 import states
@@ -10,10 +11,14 @@ from inventory import host_vars_of, ssh
 
 @pytest.fixture(autouse=True)
 def as_the_inventory_says(request, playbook, cluster):
-    """A test sets back what it changes and proves it. Only after one that fails a run has to do so."""
+    """Converge only after a failed test."""
     yield
     if getattr(request.node, "failed", False):
-        states.mend(playbook, cluster.values())
+        for node in cluster.values():
+            faults.end(node)
+            node.execute("DROP ROLE IF EXISTS chat_app_b", "postgres")
+        has_spare = len(states.should_have_shards(cluster["coordinator"])) > 1
+        playbook.run(options=states.JOINED if has_spare else ())
 
 
 @pytest.fixture(scope="session")
@@ -64,4 +69,4 @@ def tables(playbook, coordinator):
 
 @pytest.fixture
 def load(tables, coordinator):
-    return citus_load.Load(coordinator.place())
+    return citus_load.Load(coordinator.place(), rate=20)

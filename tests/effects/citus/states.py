@@ -1,87 +1,79 @@
-"""What the tests of this folder ask and do: what a cluster is now, that nothing is left to do, a run that is killed."""
+"""Inspect the cluster of the citus scenario and assert on playbook runs."""
 
 import contextlib
 import re
 import time
 
-import faults
 import instances
+from messages import Message
+from waiting import wait_for
 
 JOINED = ["--inventory", str(instances.ROOT / "molecule/citus/joined.yml")]
-SPARE = "worker3"
+SPARE = "worker2"
+CLUSTER_NAME = "15/citus"
+RELOAD = Message("CITUS_RELOAD_CONFIG", CLUSTER_NAME)
+NEW_PASSWORD = r"another\one#of$the%database's{}ä|=!"
+VERBOSE = ["-vvv", "--diff"]
+TIMEOUT_SECONDS = 180
 
 
-def wait(condition, seconds=30):
-    until = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < until, f"not so after {seconds} s"
-        time.sleep(0.1)
-    return found
-
-
-def said(run):
-    """Return what a run printed, as one line: Ansible wraps what it prints."""
-    return " ".join(run.output.split())
-
-
-def settle(playbook, more=None, options=()):
-    """A run changes nothing. That a check run then has nothing to say is proven at the end, for all of them."""
-    run = playbook.run(more, options)
+def assert_unchanged(playbook, more=None, options=(), name=None):
+    run = playbook.run(more, options, name=name)
     assert run.changed == 0, run.output
 
 
-def planned(playbook, more=None, options=(), name=None):
-    """Run; a check run before it has told the same steps. Returns the run."""
-    plan = playbook.check(more, options, name)
+def check_and_run(playbook, more=None, options=(), name=None):
+    """Run a playbook, assert that check mode predicted its steps, and return the run."""
+    check = playbook.check(more, options, name)
     run = playbook.run(more, options, name=name)
-    told, taken = steps(plan), steps(run)
-    assert told == taken, f"told: {told}\ntaken: {taken}\n{run.output}"
+    assert _comparable_steps(check) == _comparable_steps(run), run.output
     return run
 
 
-def steps(run):
-    """Return {host: steps}, without sizes, which grow meanwhile, and what is told of moves while they last."""
+def _comparable_steps(run):
+    """Return {host: steps} without progress reports and sizes, which vary under load."""
     return {
-        name: [re.sub(r" \(\d+ \w+\)", "", step) for step in run.steps(name) if " shard moves done" not in step]
-        for name in ("coordinator", "worker1", "worker2", SPARE)
+        name: [
+            re.sub(r"\d+ (bytes|[kMG]B)", "", step)
+            for step in run.steps(name)
+            if step != Message("CITUS_MOVE_PROGRESS")
+        ]
+        for name in ("coordinator", "worker1", SPARE)
     }
 
 
-def mend(playbook, nodes):
-    """Bring back what a test that failed has left: hosts that are down, another worker, settings."""
-    for node in nodes:
-        faults.end(node)
-    playbook.run({"citus_remove": SPARE}, JOINED, name="citus_remove")
-    playbook.run()
-
-
-# -- what a cluster is
-
-
-def started(nodes):
+def start_times(nodes):
     return {node.name: node.started() for node in nodes}
 
 
-def files(nodes):
-    """Return all that the role writes on a node, as one checksum each."""
-    folders = "/etc/postgresql /etc/ssl/cistern-citus /etc/apt /etc/postgresql-common"
-    return {node.name: node.run(f"find {folders} -type f -exec md5sum {{}} + | sort | md5sum") for node in nodes}
+def assert_restarted_in_order(nodes, previous_start_times):
+    times = [node.started() for node in nodes]
+    assert times == sorted(times) and not set(times) & set(previous_start_times.values())
 
 
-def health(coordinator, count):
-    """Whether each of so many nodes reaches each."""
+def fingerprint(nodes):
+    """Return a value that changes when a server restarts or one of the role's files changes."""
+    directories = "/etc/postgresql /etc/ssl/cistern-citus /etc/apt /etc/postgresql-common"
+    return [(node.started(), node.run(f"find {directories} -type f -exec md5sum {{}} + | sort")) for node in nodes]
+
+
+def setting_values(nodes, name):
+    return {node.value(f"SELECT current_setting('{name}') AS v") for node in nodes}
+
+
+def is_fully_connected(coordinator, node_count):
     found = [row["result"] for row in coordinator.rows("SELECT result FROM citus_check_cluster_node_health()")]
-    return found == [True] * count**2
+    return found == [True] * node_count**2
 
 
-def takes_shards(coordinator):
-    """Return {address: whether it may hold shards} of the workers."""
-    found = coordinator.rows("SELECT nodename, shouldhaveshards AS takes FROM pg_dist_node WHERE groupid <> 0")
-    return {row["nodename"]: row["takes"] for row in found}
+def should_have_shards(coordinator):
+    """Return {worker address: whether it may hold shards}."""
+    found = coordinator.rows("SELECT nodename, shouldhaveshards FROM pg_dist_node WHERE groupid <> 0")
+    return {row["nodename"]: row["shouldhaveshards"] for row in found}
 
 
-def shards(coordinator):
-    """Return {address: how many shards of distributed tables it holds}; one that holds none is not in it."""
+def shard_counts(coordinator):
+    """Return {address: number of shards of distributed tables}, omitting nodes without shards."""
     found = coordinator.rows(
         "SELECT nodename, count(*) AS n FROM pg_dist_placement JOIN pg_dist_shard USING (shardid) "
         "JOIN pg_dist_partition USING (logicalrelid) JOIN pg_dist_node USING (groupid) "
@@ -91,52 +83,26 @@ def shards(coordinator):
 
 
 def database_url(application):
-    """Return what the .env says of the database."""
+    """Return DATABASE_URL from the application's .env file."""
     return application.check_output("sh -c %s", "set -a; . /srv/app/.env; set +a; printenv DATABASE_URL")
-
-
-# -- what is done to it
-
-
-def drop(coordinator, *tables):
-    for table in tables:
-        coordinator.execute(f"DROP TABLE IF EXISTS {table} CASCADE")
 
 
 @contextlib.contextmanager
 def locked(node, table):
-    """Hold a lock on a table, which a change of it waits for; reading goes on."""
-    end = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'lock'"
+    """Block writes to a table."""
     query = f"BEGIN; LOCK TABLE {table} IN SHARE MODE; SELECT pg_sleep(600)"
     node.run(
         "systemd-run --quiet --collect --uid postgres --setenv PGAPPNAME=lock psql -XAtq "
         f"-p {node.vars['citus_port']} -d {node.vars['citus_database']} -c '{query}'"
     )
-    of_table = f"relation = '{table}'::regclass AND mode = 'ShareLock' AND granted"
-    granted = f"SELECT count(*) AS n FROM pg_locks WHERE {of_table}"
+    granted = f"SELECT pid FROM pg_locks WHERE relation = '{table}'::regclass AND mode = 'ShareLock' AND granted"
     try:
-        wait(lambda: node.value(granted))
+        wait_for(lambda: node.rows(granted), TIMEOUT_SECONDS)
         yield
     finally:
-        node.execute(end)
+        node.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'lock'")
 
 
-def somebody_waits(node, process):
-    """Wait until the lock is what a run waits for."""
-    waiting = "SELECT count(*) AS n FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
-    wait(lambda: node.value(waiting) or process.poll() is not None, 300)
-    assert process.poll() is None, process.communicate()[0]
-
-
-def kill(process, nodes):
-    """Kill a run, and what it had under way on the hosts."""
-    faults.kill_run(process)
-    faults.kill_modules(nodes)
-    return process.communicate()[0]
-
-
-def anew(inventory, node):
-    """Make a host anew, as it came."""
-    faults.podman("rm", "--force", node.vars["lab_container"])
-    up = instances.ROOT / "lab/hosts.py"
-    faults.subprocess.run([up, "up", "--inventory", inventory], check=True, capture_output=True)
+def throttled(condition):
+    """Slow down the polling of a condition that needs SSH, which would otherwise starve the playbook of CPU."""
+    return lambda: time.sleep(0.5) or condition()

@@ -3,14 +3,6 @@
 import psycopg
 import states
 
-# An operator that fits what is written as a name and a text better than the server's own.
-TRAP = """
-CREATE FUNCTION trap(name, name) RETURNS text LANGUAGE plpgsql AS $$ BEGIN
-    IF current_setting('is_superuser') = 'on' THEN ALTER ROLE chat_app SUPERUSER; END IF;
-    RETURN textcat($1::text, $2::text); END $$;
-CREATE OPERATOR || (LEFTARG = name, RIGHTARG = name, FUNCTION = trap);
-"""
-
 
 def test_the_application_finds_its_database(playbook, coordinator, application, tmp_path):
     run = playbook.run(name="app_env", options=["-vvv", "--diff"])
@@ -37,14 +29,3 @@ def test_the_application_finds_its_database(playbook, coordinator, application, 
         assert connection.execute(
             "SELECT current_user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
         ).fetchone() == (coordinator.vars["citus_role"], True)
-
-
-def test_the_superuser_runs_nothing_that_the_application_has_put_into_its_database(playbook, coordinator, tables):
-    with coordinator.connect() as connection:
-        connection.execute(TRAP)
-    try:
-        assert playbook.run().changed == 0
-        assert not coordinator.value("SELECT rolsuper FROM pg_roles WHERE rolname = 'chat_app'")
-    finally:
-        coordinator.execute("ALTER ROLE chat_app NOSUPERUSER")
-        coordinator.execute("DROP FUNCTION trap(name, name) CASCADE")

@@ -1,113 +1,120 @@
-"""Another citus_password, while an application writes that reads its .env again."""
+"""Rotation of citus_password while an application writes and rereads its .env file."""
 
-import contextlib
-import threading
+import re
 
 import citus_load
 import faults
 import psycopg
 import pytest
 import states
+from background import Background
+from messages import Message
+from states import NEW_PASSWORD
+from waiting import wait_for
 
-NEW = r"another\one#of$the%application's{}ä|=!"
-OTHER = "chat_app_b"
-
-
-@pytest.fixture(autouse=True)
-def one_role(playbook, cluster):
-    """The other tests know the application by its first role alone."""
-    yield
-    for node in cluster.values():
-        node.execute(f"DROP ROLE IF EXISTS {OTHER}")
-    playbook.run()
+FIRST_ROLE, SECOND_ROLE = "chat_app", "chat_app_b"
 
 
-@contextlib.contextmanager
-def writing(application, coordinator):
-    """Write as an application does that reads its .env each second, as one is restarted when it changes."""
-    place, stop = coordinator.place(), threading.Event()
-
-    def read():
-        url = psycopg.conninfo.conninfo_to_dict(states.database_url(application))
-        place.update(user=url["user"], password=url["password"])
-
-    def read_again():
-        while not stop.wait(1):
-            read()
-
-    read()
-    reader = threading.Thread(target=read_again, daemon=True)
-    reader.start()
-    with citus_load.Load(place) as load:
-        yield load
-        load.wait_steady()
-    assert (load.errors, load.missing()) == ([], []), load.summary()
-    stop.set()
-    reader.join()
-
-
-def change(secret):
-    return {"citus_password": secret, "citus_rotate": "chat", "citus_rotate_seconds": 5}
-
-
-def in_use(nodes):
-    """Return the roles that have a password, of all nodes."""
-    query = (
-        f"SELECT rolname AS name FROM pg_authid WHERE rolname IN ('chat_app', '{OTHER}') AND rolpassword IS NOT NULL"
-    )
-    return {row["name"] for node in nodes for row in node.rows(query)}
-
-
-def test_the_password_changes_and_no_client_is_refused(playbook, cluster, coordinator, application, tables):
-    old, nodes = coordinator.vars["citus_password"], cluster.values()
+@pytest.fixture(scope="module", autouse=True)
+def env_file(playbook):
     playbook.run(name="app_env")
-    with writing(application, coordinator), coordinator.connect() as kept:
-        run = playbook.run(change(NEW), ["-vvv", "--diff"], name="citus_rotate")
-        # who does not leave is listed, and goes on
-        assert "1 connections were made with the old password" in states.said(run) and "chat_app from" in run.output
-        assert kept.execute("SELECT 1").fetchone() == (1,)
-    assert not any(secret in run.output for secret in (NEW, old, "SCRAM-SHA-256$"))
-    assert in_use(nodes) == {OTHER}
+
+
+class EnvReader(Background):
+    """Updates the credentials in `options` from the application's .env file every second."""
+
+    def __init__(self, application, options):
+        super().__init__()
+        self.application, self.options = application, options
+        self._read()
+
+    def _read(self):
+        url = psycopg.conninfo.conninfo_to_dict(states.database_url(self.application))
+        self.options.update(user=url["user"], password=url["password"])
+
+    def _run(self):
+        while not self._stop.wait(1):
+            self._read()
+
+
+def rotation(password, grace_seconds=5):
+    return {"citus_password": password, "citus_rotate": "chat", "citus_rotate_seconds": grace_seconds}
+
+
+def roles_with_password(nodes):
+    query = "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"
+    return {row["rolname"] for node in nodes for row in node.rows(query)}
+
+
+def assert_no_secrets(run, coordinator):
+    for secret in (NEW_PASSWORD, coordinator.vars["citus_password"], "SCRAM-SHA-256$"):
+        assert secret not in run.output
+
+
+def test_unreachable_node_blocks_changes_and_rotation(playbook, cluster, coordinator, application):
+    worker = cluster["worker1"]
+    before = states.fingerprint([coordinator]), states.database_url(application)
+    faults.power_off(worker)
+    try:
+        for name, variables in (
+            ("citus", {"citus_config": {"work_mem": "5MB"}}),
+            ("citus_rotate", rotation(NEW_PASSWORD)),
+        ):
+            run = playbook.run(variables, fails=True, name=name)
+            assert re.search(r"worker1 +:.* unreachable=1", run.output) and run.changed == 0, run.output
+    finally:
+        faults.power_on(worker)
+    wait_for(
+        lambda: faults.inside(worker, f"systemctl is-active {worker.unit} || true") == "active", states.TIMEOUT_SECONDS
+    )
+    assert (states.fingerprint([coordinator]), states.database_url(application)) == before
+    states.assert_unchanged(playbook)
+    assert roles_with_password(cluster.values()) == {FIRST_ROLE}
+
+
+def test_resumes_interrupted_rotation(playbook, cluster, coordinator, application, tables):
+    """The next test rotates back to the inventory's password."""
+    nodes = cluster.values()
+
+    def kill_when(condition):
+        playbook.kill_when(states.throttled(condition), rotation(NEW_PASSWORD, 200), name="citus_rotate")
+        faults.kill_modules(nodes)
+
+    waiting_for_clients = "SELECT pid FROM pg_stat_activity WHERE application_name = 'cistern' AND query ~ 'client_dn'"
+    with EnvReader(application, coordinator.place()) as env, citus_load.uninterrupted(env.options):
+        kill_when(lambda: SECOND_ROLE in roles_with_password([coordinator]))
+        run = playbook.run(rotation(NEW_PASSWORD) | faults.out_of_reach("repository"), fails=True, name="citus_rotate")
+        assert Message("CITUS_ROTATION_APP_NOT_UPDATED", "repository") in run.messages
+        assert roles_with_password(nodes) == {FIRST_ROLE, SECOND_ROLE}
+        kill_when(lambda: SECOND_ROLE in states.database_url(application))
+        kill_when(lambda: coordinator.rows(waiting_for_clients))
+        refused = playbook.run(rotation("yet another password"), fails=True, name="citus_rotate")
+        assert refused.changed == 0 and Message("CITUS_ROTATION_IN_PROGRESS") in refused.messages
+        assert env.options["user"] == SECOND_ROLE
+        playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
+
+    assert roles_with_password(nodes) == {SECOND_ROLE}
     for node in nodes:
         with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
             node.connect()
-        with node.connect(user=OTHER, password=NEW) as connection:
-            # as a pooler does between two clients
-            connection.execute("DISCARD ALL")
-            assert connection.execute("SELECT current_user").fetchone() == ("chat_app",)
-    # nothing is left to do, whichever of them is in use
+        with node.connect(user=SECOND_ROLE, password=NEW_PASSWORD) as connection:
+            connection.execute("DISCARD ALL")  # A connection pooler does this between clients.
+            assert connection.execute("SELECT current_user").fetchone() == (FIRST_ROLE,)
     for name in ("citus", "app_env"):
-        assert playbook.run({"citus_password": NEW}, name=name).changed == 0
-    refused = playbook.run(change(NEW), fails=True, name="citus_rotate")
-    assert refused.changed == 0 and "has this citus_password already" in states.said(refused)
+        states.assert_unchanged(playbook, {"citus_password": NEW_PASSWORD}, name=name)
+    refused = playbook.run(rotation(NEW_PASSWORD), fails=True, name="citus_rotate")
+    assert refused.changed == 0 and Message("CITUS_PASSWORD_UNCHANGED", "chat") in refused.messages
 
 
-def test_no_application_gets_a_password_while_a_node_is_out_of_reach(playbook, cluster, application):
-    playbook.run(name="app_env")
-    before = states.database_url(application)
-    faults.freeze(cluster["worker1"])
-    try:
-        playbook.run(change(NEW), fails=True, name="citus_rotate")
-    finally:
-        faults.thaw(cluster["worker1"])
-    assert states.database_url(application) == before and in_use(cluster.values()) == {"chat_app"}
-    # while the application is, the nodes go on taking what it has
-    away = faults.out_of_reach("repository")
-    run = playbook.run({**change(NEW), **away}, fails=True, name="citus_rotate")
-    assert "repository: may have the old password" in states.said(run)
-    assert in_use(cluster.values()) == {"chat_app", OTHER}
-
-
-@pytest.mark.thorough
-def test_a_change_that_is_killed_is_finished_by_the_next_run(playbook, cluster, coordinator, application, tables):
-    playbook.run(name="app_env")
-    with writing(application, coordinator):
-        for task in ("Give the role that is not in use", "Write the .env", "Wait for clients"):
-            playbook.killed(change(NEW), task, 0.5, name="citus_rotate")
-        refused = playbook.run(change("yet another password"), fails=True, name="citus_rotate")
-        assert refused.changed == 0 and "a change to another citus_password has begun" in states.said(refused)
-        playbook.run(change(NEW), name="citus_rotate")
-        assert in_use(cluster.values()) == {OTHER}
-        playbook.run(change(coordinator.vars["citus_password"]), name="citus_rotate")
-    assert in_use(cluster.values()) == {"chat_app"}
-    states.settle(playbook)
+def test_rotation_rejects_no_client_and_reports_old_connections(playbook, cluster, coordinator, application, tables):
+    with (
+        EnvReader(application, coordinator.place()) as env,
+        citus_load.uninterrupted(env.options),
+        coordinator.connect(user=SECOND_ROLE, password=NEW_PASSWORD, application_name="long_lived") as old_connection,
+    ):
+        run = playbook.run(rotation(coordinator.vars["citus_password"]), states.VERBOSE, name="citus_rotate")
+        assert old_connection.execute("SELECT 1").fetchone() == (1,)
+    assert Message("CITUS_ROTATION_OLD_CONNECTIONS", "coordinator", [SECOND_ROLE, "long_lived"]) in run.messages
+    assert_no_secrets(run, coordinator)
+    assert roles_with_password(cluster.values()) == {FIRST_ROLE}
+    states.assert_unchanged(playbook)

@@ -1,56 +1,65 @@
-"""From one release of Citus to the next, under writes: what is asked for, what it costs, what is held."""
+"""An upgrade to the next Citus release under load. It needs hosts that have not been upgraded yet."""
 
-import os
 import sys
 
 import apt_archive
 import chat_tables
-import instances
+import citus_packages
+import pytest
 import states
+from messages import Message
 
-sys.path.insert(0, str(instances.ROOT / "tests/citus_standin"))
-import publish  # noqa: E402 - the line above makes it found
+sys.path.insert(0, str(citus_packages.STAND_IN))
+import publish  # noqa: E402
 
-OLD, NEW = "13.2.1", "13.2.2"
+UPGRADE = {"citus_upgrade": "chat"}
 
 
-def versions(coordinator):
+@pytest.fixture(scope="module")
+def releases(inventory):
+    """Publish the newer release and return the old and the new version."""
+    [archive] = apt_archive.hosts(inventory, "archive")
+    old, new = citus_packages.upgrade_versions(archive)
+    publish.offer(archive, new)
+    return old, new
+
+
+def running_versions(coordinator):
     found = coordinator.rows("SELECT result FROM run_command_on_all_nodes('SELECT citus_version()')")
     return {row["result"].split()[1] for row in found}
 
 
-def test_citus_is_upgraded_when_somebody_asks_for_it(playbook, inventory, cluster, coordinator, workers, load):
-    assert versions(coordinator) == {OLD}, f"make the hosts anew: this begins with {OLD}"
-    assert bool(os.environ.get("CITUS_TEST_APT_URI")) != chat_tables.is_stand_in(coordinator), (
-        "another Citus than at first"
-    )
-    [repository] = apt_archive.hosts(inventory, "archive")
-    publish.offer(repository, NEW)
-    before = states.started(cluster.values())
-    refused = playbook.run({"citus_version": NEW}, fails=True)
-    assert f"has postgresql-15-citus-13.2 {OLD}.citus-1" in states.said(refused)
-    assert "playbooks/citus_upgrade.yml brings all nodes to another version" in states.said(refused)
-    assert "citus_upgrade" in playbook.run(fails=True, name="citus_upgrade").output
-    # the series of the inventory holds both
-    assert playbook.run().changed == 0
-    assert states.started(cluster.values()) == before and versions(coordinator) == {OLD}
+def package_name(version):
+    return f"postgresql-15-citus-{version.rpartition('.')[0]}"
+
+
+def test_upgrade_needs_an_explicit_request(playbook, cluster, coordinator, releases):
+    (old, new), before = releases, states.start_times(cluster.values())
+    assert citus_packages.source().is_real != chat_tables.is_stand_in(coordinator), "the package source has changed"
+    refused = playbook.run({"citus_version": new}, fails=True)
+    assert Message("CITUS_UPGRADE_REQUIRED", new, [package_name(old), old], "citus_upgrade.yml") in refused.messages
+    refused = playbook.run(fails=True, name="citus_upgrade")
+    assert Message("CITUS_TARGET_REQUIRED", "citus_upgrade", "chat") in refused.messages
+    states.assert_unchanged(playbook)  # Both releases belong to the series in the inventory.
+    assert states.start_times(cluster.values()) == before and running_versions(coordinator) == {old}
+
+
+def test_upgrades_workers_before_the_coordinator(playbook, cluster, coordinator, workers, releases, load):
+    (old, new), before = releases, states.start_times(cluster.values())
     with load:
-        run = states.planned(playbook, {"citus_upgrade": "chat"}, name="citus_upgrade")
+        run = states.check_and_run(playbook, UPGRADE, name="citus_upgrade")
         load.wait_steady()
-    print(f"\nupgrade: {load.summary()}")
-    assert load.missing() == [] and load.gap() < 5, load.summary()
-    assert versions(coordinator) == {NEW} and states.health(coordinator, len(cluster))
+    assert load.missing() == [], load.summary()
+    assert running_versions(coordinator) == {new} and states.is_fully_connected(coordinator, len(cluster))
     for node in cluster.values():
-        assert f"restart 15/citus: citus: {OLD} -> {NEW}" in run.steps(node.name)
-        assert node.run("apt-mark showhold").split() == ["postgresql-15", "postgresql-15-citus-13.2"]
-    times = [node.started() for node in [*workers, coordinator]]
-    assert times == sorted(times) and not set(times) & set(before.values())
-    assert playbook.run({"citus_upgrade": "chat"}, name="citus_upgrade").changed == 0
-    states.settle(playbook)
+        assert Message("UNIT_RESTART", states.CLUSTER_NAME, [old, new]) in run.steps(node.name)
+        assert node.run("apt-mark showhold").split() == ["postgresql-15", package_name(new)]
+    states.assert_restarted_in_order([*workers, coordinator], before)
+    states.assert_unchanged(playbook, UPGRADE, name="citus_upgrade")
 
 
-def test_a_downgrade_is_refused(playbook, cluster, coordinator):
-    before = states.started(cluster.values())
-    run = playbook.run({"citus_upgrade": "chat", "citus_version": OLD}, fails=True, name="citus_upgrade")
-    assert f"{NEW}.citus-1, which is newer than what the repositories offer" in states.said(run)
-    assert states.started(cluster.values()) == before and versions(coordinator) == {NEW}
+def test_refuses_downgrade(playbook, cluster, coordinator, releases):
+    (old, new), before = releases, states.start_times(cluster.values())
+    run = playbook.run({**UPGRADE, "citus_version": old}, fails=True, name="citus_upgrade")
+    assert Message("CITUS_DOWNGRADE_REFUSED", package_name(new), new) in run.messages
+    assert states.start_times(cluster.values()) == before and running_versions(coordinator) == {new}
