@@ -106,7 +106,15 @@ def test_resumes_interrupted_rotation(playbook, cluster, coordinator, applicatio
     assert refused.changed == 0 and Message("CITUS_PASSWORD_UNCHANGED", "chat") in refused.messages
 
 
-def test_rotation_rejects_no_client_and_reports_old_connections(playbook, cluster, coordinator, application, tables):
+@pytest.fixture
+def rotated(request, playbook, coordinator):
+    """The application uses the second role and NEW_PASSWORD, as it does after the previous test."""
+    if roles_with_password([coordinator]) != {SECOND_ROLE}:
+        request.getfixturevalue("tables")
+        playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
+
+
+def test_rotation_rejects_no_client_and_reports_old_connections(playbook, cluster, coordinator, application, rotated):
     with (
         EnvReader(application, coordinator.place()) as env,
         citus_load.uninterrupted(env.options),
