@@ -59,6 +59,8 @@ drill: setup-test       ## Measure data loss and downtime under faults; updates 
 	@python tests/drill/run.py
 
 bench: setup-test       ## Compare run times with a shell script and pyinfra
+	@python bench/preflight.py
+	@python bench/warm.py
 	@python bench/run.py
 
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards

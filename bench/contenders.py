@@ -283,7 +283,7 @@ class Citus(Cistern):
         citus = {"children": groups, "vars": variables}
         children = {"citus": citus, "archive": {"hosts": {first: {}}}}
         write_json(inventory, {"all": {"hosts": everyone, "children": children}})
-        publish = [sys.executable, ROOT / "tests/citus_standin/publish.py", inventory]
+        publish = [sys.executable, ROOT / "tests/support/citus_archive.py", inventory]
         subprocess.run(publish, check=True, stdout=subprocess.DEVNULL)
 
     def playbook(self):

@@ -116,12 +116,12 @@ def start(machine, network, existing):
     options += ["--label", f"cistern.network={network}", "--label", f"cistern.recipe={recipe}"]
     if machine["memory"]:
         options += ["--memory", machine["memory"]]
-    if machine["keeps_bytecode"]:
-        options += ["--tmpfs", f"{BYTECODE}:rw,mode=0755"]
     podman("create", *options, machine["image"], "/sbin/init")
     if machine["os_release"]:
         podman("cp", LAB / "os-release" / machine["os_release"], f"{machine['name']}:/usr/lib/os-release")
     podman("start", machine["name"])
+    if machine["keeps_bytecode"]:
+        podman("exec", machine["name"], "mkdir", BYTECODE)
     return "made"
 
 

@@ -24,7 +24,7 @@ verifier:
     ansible-inventory: ${MOLECULE_SCENARIO_DIRECTORY}/inventory.yml
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-# `default` and `citus` also show the plan of a first run, and repeat it.
+# The smoke scenarios add Molecule's idempotence step.
 scenario:
   test_sequence:
     - destroy

@@ -51,4 +51,7 @@ jobs:
       S: ${{ matrix.scenario }}
     steps:
       - uses: actions/checkout@v4
+      - name: Install micromamba, which provides Redis 8.4
+        if: matrix.scenario == 'redis_cluster'
+        uses: mamba-org/setup-micromamba@v2
       - run: make molecule

@@ -22,14 +22,11 @@ all:
             cache3: {ansible_host: 10.213.18.13}
     citus:
       vars:
-        postgresql_version: "15"
-        postgresql_package_source: distribution
         citus_apt_repository:
           uri: http://10.213.18.31:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
-        citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
         citus_password: 'throw-away#3\of$molecule {für} "dich"'
         citus_clients: [10.213.18.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-app"

@@ -8,15 +8,11 @@ all:
   children:
     citus:
       vars:
-        postgresql_version: "15"
-        postgresql_package_source: distribution
         citus_apt_repository:
           uri: http://10.213.7.10:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
-        # a series holds several releases, so that the tests can go from one to the next
-        citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
         citus_password: 'throw-away#1\of$citus {für} "dich"'
         # The application host and the controller. The spare worker has no access until it joins.
         citus_clients: [10.213.7.10/32, 10.213.7.1/32]

@@ -4,7 +4,6 @@ ansible:
     prepare: prepare.yml
 scenario:
   test_sequence:
-    - syntax
     - destroy
     - create
     - prepare

@@ -1,14 +1,3 @@
-- name: One host serves Citus to the others
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    - name: Build and sign a repository, or fill it with the real packages of CITUS_TEST_APT_URI
-      ansible.builtin.command:
-        argv:
-          - "{{ ansible_playbook_python }}"
-          - tests/citus_standin/publish.py
-          - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
-          # the tests of an upgrade add the next one
-          - 13.2.1
-        chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-      changed_when: true
+- name: Serve the previous Citus release, so that the tests can upgrade
+  ansible.builtin.import_playbook: ../shared/citus.yml
+  vars: {release: previous}

@@ -1,5 +1,5 @@
-- name: One host serves Citus to the others
-  ansible.builtin.import_playbook: ../citus/prepare.yml
+- name: Serve Citus packages
+  ansible.builtin.import_playbook: ../shared/citus.yml
 
 - name: The object store is there before the backups
   hosts: "{{ 'store' if 'store' in groups else 'all:!all' }}"

@@ -7,14 +7,11 @@ all:
   children:
     citus:
       vars:
-        postgresql_version: "15"
-        postgresql_package_source: distribution
         citus_apt_repository:
           uri: http://10.213.14.10:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
-        citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
         citus_password: throw-away-6-of-another-environment
         citus_clients: [10.213.14.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-scratch"

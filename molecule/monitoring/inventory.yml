@@ -34,14 +34,11 @@ all:
             redis3: {ansible_host: 10.213.9.13}
     citus:
       vars:
-        postgresql_version: "15"
-        postgresql_package_source: distribution
         citus_apt_repository:
           uri: http://10.213.9.31:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
-        citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
         citus_password: 'throw-away#3\of$molecule {für} "dich"'
         citus_clients: [10.213.9.0/24]
         citus_hba: [{database: chat, user: cache_reader, address: 10.213.9.0/24}]

@@ -66,7 +66,7 @@ class Platform(Watched):
         self.database = nodes.coordinator_of(nodes.read(inventory))
 
     def provision(self):
-        publish = instances.ROOT / "tests/citus_standin/publish.py"
+        publish = instances.ROOT / "tests/support/citus_archive.py"
         subprocess.run([sys.executable, publish, self.playbook.inventory], check=True)
         self.run(name="site")
         self.run()

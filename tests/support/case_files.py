@@ -30,7 +30,7 @@ class Cases:
     def read(self, path):
         """Return a case by its file, or by the file's name."""
         path = FOLDER / self.folder / f"{path}.yml" if isinstance(path, str) else path
-        case = yaml.safe_load(path.read_text(encoding="utf-8")) or {}
+        case = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader) or {}
         wrong = list(self._wrong(case))
         if wrong:
             pytest.fail("\n".join(f"{path.relative_to(ROOT)}: {text}" for text in wrong), pytrace=False)

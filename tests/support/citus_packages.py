@@ -139,12 +139,6 @@ def local_package(postgresql_major):
     return [*fetch(source(), Target(release["ID"], release["VERSION_CODENAME"], str(postgresql_major))).values()][-1]
 
 
-def upgrade_versions(archive_host):
-    import publish
-
-    return tuple(publish.packages(archive_host))
-
-
 def _download(origin, target, package, directory):
     """Download with apt, which verifies signatures and checksums, without touching the machine's own apt state."""
     uri = origin.uri.replace("{distribution}", target.distribution)

@@ -6,6 +6,7 @@ files, such as modules packed for hosts, serves the next one.
 
 import atexit
 import functools
+import importlib.machinery
 import io
 import multiprocessing
 import multiprocessing.reduction
@@ -20,6 +21,8 @@ import instances
 LOADED = (
     *("ansible.cli.playbook", "ansible.executor.module_common", "ansible.executor.playbook_executor"),
     *("ansible.plugins.connection.ssh", "ansible.plugins.strategy.linear", "ansible.template"),
+    # Otherwise each worker imports these again.
+    *("ssl", "difflib", "ipaddress", "cryptography.x509"),
 )
 CONFIGURATION = {
     "ANSIBLE_CONFIG": str(instances.ROOT / "ansible.cfg"),
@@ -84,6 +87,21 @@ def _server():
     return context
 
 
+def _cache_collection_bytecode():
+    """Use __pycache__ for collection code. Ansible compiles it in every worker, a tenth of the controller's time."""
+    from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionPkgLoaderBase as Loader
+
+    compile_source = Loader.get_code
+
+    def get_code(loader, name):
+        path = loader.get_filename(name)
+        if path and os.path.isfile(path):
+            return importlib.machinery.SourceFileLoader(name, path).get_code(name)
+        return compile_source(loader, name)
+
+    Loader.get_code = get_code
+
+
 def _run(words, environment, output):
     os.setsid()
     os.chdir(instances.ROOT)
@@ -95,5 +113,6 @@ def _run(words, environment, output):
     os.close(descriptor)
     from ansible.cli.playbook import PlaybookCLI
 
+    _cache_collection_bytecode()
     sys.argv = ["ansible-playbook", *words]
     PlaybookCLI.cli_executor(sys.argv)

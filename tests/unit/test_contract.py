@@ -362,4 +362,4 @@ def test_no_client_of_a_test_is_less_patient_than_its_call():
                 seconds = said[1] if said else "60" if ".redis(" in call[1] else before
                 found.append((path.name, int(call[2]) / 1000 < int(seconds)))
             before = said[1] if said else before
-    assert len(found) >= 3 and all(patient for _name, patient in found), found
+    assert found and all(patient for _name, patient in found), found

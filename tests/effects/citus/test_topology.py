@@ -3,8 +3,8 @@
 import base64
 
 import apt_archive
+import citus_archive
 import citus_load
-import citus_packages
 import faults
 import psycopg
 import pytest
@@ -27,7 +27,7 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
 
     run = playbook.run({"citus_apt_repository": {**repository, "key": str(wrong_key)}}, only_spare, fails=True)
     assert Message("APT_SIGNATURE_INVALID", repository["uri"]) in run.messages
-    available = citus_packages.upgrade_versions(archive)[0]
+    available = next(iter(citus_archive.packages(archive)))
     missing = f"{available.rpartition('.')[0]}.99"
     run = playbook.run({"citus_version": missing}, only_spare, fails=True)
     assert Message("APT_VERSION_UNAVAILABLE", missing, available) in run.messages

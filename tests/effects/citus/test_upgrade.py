@@ -1,16 +1,13 @@
 """An upgrade to the next Citus release under load. It needs hosts that have not been upgraded yet."""
 
-import sys
 
 import apt_archive
 import chat_tables
+import citus_archive
 import citus_packages
 import pytest
 import states
 from messages import Message
-
-sys.path.insert(0, str(citus_packages.STAND_IN))
-import publish  # noqa: E402
 
 UPGRADE = {"citus_upgrade": "chat"}
 
@@ -19,8 +16,11 @@ UPGRADE = {"citus_upgrade": "chat"}
 def releases(inventory):
     """Publish the newer release and return the old and the new version."""
     [archive] = apt_archive.hosts(inventory, "archive")
-    old, new = citus_packages.upgrade_versions(archive)
-    publish.offer(archive, new)
+    releases = list(citus_archive.packages(archive))
+    if len(releases) < 2:
+        pytest.skip(f"an upgrade needs two releases of the series, but the source has only {releases[0]}")
+    old, new = releases
+    citus_archive.offer(archive, new)
     return old, new
 
 

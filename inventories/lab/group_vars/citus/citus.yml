@@ -1,10 +1,6 @@
 ---
-# Debian 12, whose own archive has PostgreSQL 15. The packages of Citus are served by citus1: tests/citus_standin/publish.py puts
-# them there, a stand-in for Citus unless CITUS_TEST_APT_URI names a repository with the real ones.
+# citus1 serves the Citus packages; see "Citus packages" in docs/lab.md.
 lab_suite: bookworm
-postgresql_version: "15"
-postgresql_package_source: distribution
-citus_version: "13.2"
 citus_apt_repository:
   uri: http://10.213.1.21:8099/archive
   suite: bookworm

@@ -7,13 +7,11 @@ import argparse
 import functools
 import subprocess
 import sys
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-import apt_archive  # noqa: E402
-import citus_packages  # noqa: E402
+import apt_archive
+import citus_packages
 
-SUITE = "bookworm"
+SUITE = "bookworm"  # only a label; the inventories use it for every distribution
 BUILD_SCRIPT = """
 set -eu
 cd "$(mktemp -d)"
@@ -55,13 +53,13 @@ def offer(host, version):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("inventory")
-    parser.add_argument("previous", nargs="?", help="serve the previous release, so that a test can upgrade")
+    parser.add_argument("--release", choices=["latest", "previous"], default="latest")
     args = parser.parse_args()
     print(citus_packages.source().notice(), flush=True)
     [host] = apt_archive.hosts(args.inventory, "archive")
     versions = list(packages(host))
     apt_archive.prepare(host)
-    offer(host, versions[0 if args.previous else -1])
+    offer(host, versions[0 if args.release == "previous" else -1])
     apt_archive.fetch_key(host, f"citus-archive-{host.vars['lab_network']}.asc")
     apt_archive.serve(host, "0.0.0.0")
 

@@ -1,0 +1,5 @@
+# Versions for the Citus nodes of the lab and the scenarios, whose group_vars link to this file.
+citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
+postgresql_version: "15"
+# Only Debian 12 ships PostgreSQL 15.
+postgresql_package_source: "{{ 'distribution' if lookup('env', 'LAB_SUITE') in ['', 'bookworm'] else 'pgdg' }}"

@@ -1,0 +1,18 @@
+- name: Serve Citus packages to the hosts
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Publish the packages on the archive host
+      ansible.builtin.command:
+        argv:
+          - "{{ ansible_playbook_python }}"
+          - tests/support/citus_archive.py
+          - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
+          - --release={{ release | default('latest') }}
+        chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+      register: __published
+      changed_when: true
+
+    - name: Report which Citus is in use
+      ansible.builtin.debug:
+        msg: "{{ __published.stdout }}"
