@@ -123,6 +123,15 @@ def test_plan(path):
     assert (want, have) == untouched
 
 
+def test_announces_new_tls_port_only_after_restart():
+    want, have = usual()
+    running = CONTENT.replace("\nport 26379", "\nport 0\ntls-port 26379")
+    have["settings"] = conf.read(running)["settings"]
+    want["conf"]["content"] = running.replace("26379", "26380")
+    restart = Message("UNIT_RESTART", ["tls-port", 26379, 26380], ["announce-port", 26379, 26380])
+    assert [describe(step) for step in plan(want, have)] == [restart]
+
+
 # -- the file
 
 REWRITTEN = r"""# Written by Cistern

@@ -134,7 +134,7 @@ def _only_at_start(want: Want, have: Have, wanted) -> list[Reason]:
     ]
     surplus = [name for name in conf.TLS if name in have["settings"] and name not in wanted["settings"]]
     why += [_reason(name, have["settings"][name], []) for name in surplus]
-    moved = any(reason["name"] in ("port", "bind") for reason in why)
+    moved = any(reason["name"] in ("port", "tls-port", "bind") for reason in why)
     why += [
         {"name": option, "have": have["own"].get(option), "want": value}
         for option, value in wanted["own"].items()
