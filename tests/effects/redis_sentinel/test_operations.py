@@ -116,13 +116,11 @@ class TestChangeThatNeedsRestarts:
             (tmp_path / name).write_text(f'#!/bin/sh\necho "$@" >> /var/lib/redis/{name}\n', encoding="utf-8")
         return {f"redis_sentinel_{name}_script": str(tmp_path / name) for name in self.HOOKS}
 
-    def test_report_policy_defers_sentinel_restarts(self, playbook, sentinels):
+    def test_report_policy_defers_sentinel_restarts(self, playbook, sentinels, hooks):
         pids = read_pids(sentinels)
-        run = playbook.run(
-            {"redis_sentinel_tls_port": 27380, "redis_restart_policy": "report"}, ["--skip-tags=firewall"]
-        )
+        run = playbook.run(hooks | {"redis_restart_policy": "report"})
         for name, sentinel in sentinels.items():
-            assert Message("SENTINEL_RESTART_PENDING", UNIT, ["tls-port", 27379, 27380]) in run.steps(name)
+            assert Message("SENTINEL_RESTART_PENDING", UNIT, "notification-script") in run.steps(name)
             assert is_healthy(sentinel.redis(), "cache")
         assert read_pids(sentinels) == pids
 
