@@ -57,6 +57,7 @@ verify: setup           ## Check hosts against an inventory: make verify INVENTO
 
 drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md
 	@python tests/drill/run.py
+	@python tests/drill/citus_downtime.py
 
 bench: setup-test       ## Compare run times with a shell script and pyinfra
 	@python bench/preflight.py

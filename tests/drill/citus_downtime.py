@@ -9,14 +9,13 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/effects", "tests/citus_standin")]
+sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/effects")]
 
 import apt_archive  # noqa: E402
 import chat_tables  # noqa: E402
+import citus_archive  # noqa: E402
 import citus_load  # noqa: E402
-import citus_packages  # noqa: E402
 import nodes  # noqa: E402
-import publish  # noqa: E402
 from conftest import Playbook  # noqa: E402
 
 INVENTORY = str(ROOT / "molecule/citus/inventory.yml")
@@ -40,7 +39,7 @@ def measure():
     with coordinator.connect() as connection:
         citus_load.prepare(connection)
     [archive] = apt_archive.hosts(INVENTORY, "archive")
-    publish.offer(archive, citus_packages.upgrade_versions(archive)[1])
+    citus_archive.offer(archive, list(citus_archive.packages(archive))[-1])
     missed = []
     for event, (name, variables) in EVENTS.items():
         with citus_load.Load(coordinator.place()) as load:

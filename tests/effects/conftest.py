@@ -113,7 +113,7 @@ def inventory(pytestconfig):
     return str(Path(path).resolve())
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="session", autouse=True)
 def everyone(inventory):
     """All instances, by name."""
     found = instances.read(inventory)
@@ -127,15 +127,3 @@ def everyone(inventory):
 @pytest.fixture(scope="session")
 def playbook(inventory):
     return Playbook(inventory)
-
-
-@pytest.fixture(autouse=True)
-def as_the_inventory_says(playbook, everyone):
-    """Each test starts from, and leaves behind, empty servers that are what the inventory says."""
-    playbook.settled = False
-    yield
-    if not playbook.settled:
-        playbook.run()
-    for instance in everyone.values():
-        if instance.redis().execute_command("ROLE")[0] == "master":
-            instance.redis().flushall()

@@ -5,11 +5,6 @@ import pytest
 from inventory import host_vars_of, ssh
 
 
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """Each test here ends what it has begun, and the application has to do with what is left."""
-
-
 @pytest.fixture(scope="session")
 def hosts(inventory):
     """Return {name: a connection as root}."""

@@ -29,7 +29,7 @@ def sessions(everyone, store):
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(request, playbook):
+def converge_after_failure(request, playbook):
     """Tests undo their own changes, so converge only after a failure."""
     yield
     if getattr(request.node, "failed", False):

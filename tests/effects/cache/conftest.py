@@ -5,8 +5,7 @@ from waiting import wait_for
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(everyone):
-    """Override the shared teardown run: these tests restore their own settings, so only keys need removing."""
+def delete_keys(everyone):
     yield
     for instance in everyone.values():
         if instance.redis().execute_command("ROLE")[0] == "master":

@@ -10,7 +10,7 @@ from inventory import host_vars_of, ssh
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(request, playbook, cluster):
+def converge_after_failure(request, playbook, cluster):
     """Converge only after a failed test."""
     yield
     if getattr(request.node, "failed", False):

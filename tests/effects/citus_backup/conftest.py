@@ -37,7 +37,7 @@ def store(inventory, coordinator):
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(request, playbook):
+def restore_after_failure(request, playbook):
     """A test sets back what it changes. Only after one that fails a run has to do so."""
     yield
     if getattr(request.node, "failed", False):

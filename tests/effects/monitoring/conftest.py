@@ -16,11 +16,6 @@ from inventory import host_vars_of
 from waiting import wait_for
 
 
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """Each test here leaves its machines in order, by a run of its own where it has to."""
-
-
 @pytest.fixture(scope="session")
 def machines(inventory, everyone):
     return monitoring.read(inventory)

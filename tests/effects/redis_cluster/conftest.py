@@ -5,11 +5,6 @@ import pytest
 from cluster_view import ClusterView
 
 
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """Disable the converge run after each test. These tests revert their own changes."""
-
-
 @pytest.fixture
 def cluster(everyone):
     """A ClusterView of the healthy cluster."""

@@ -5,11 +5,6 @@ import pytest
 from load import Load
 
 
-@pytest.fixture(autouse=True)
-def as_the_inventory_says():
-    """A test that changes a setting sets it back: a run after each would take longer than the tests."""
-
-
 @pytest.fixture
 def primary(everyone):
     """Return a function that tells the one primary that there is."""

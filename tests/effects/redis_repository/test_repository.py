@@ -48,7 +48,7 @@ def snapshot(everyone):
 
 
 @pytest.fixture(scope="module", autouse=True)
-def as_the_inventory_says(playbook):
+def restore_pin(playbook):
     """Restore the inventory's pin once, after the last test."""
     yield
     playbook.run()

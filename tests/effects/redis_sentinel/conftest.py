@@ -9,8 +9,7 @@ from waiting import wait_for
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(wait_until_healthy):
-    """Replace the playbook run after each test: these tests revert their own changes."""
+def start_healthy(wait_until_healthy):
     wait_until_healthy()
 
 

@@ -4,8 +4,7 @@ import pytest
 
 
 @pytest.fixture(autouse=True)
-def as_the_inventory_says(everyone):
-    """Replace the shared teardown run: only delete the keys."""
+def delete_keys(everyone):
     yield
     for instance in everyone.values():
         if instance.redis().role()[0] == "master":

@@ -5,7 +5,7 @@ import pytest
 
 
 @pytest.fixture(scope="session", autouse=True)
-def as_the_inventory_says(playbook, everyone):
+def converge_at_end(playbook, everyone):
     playbook.settled = True
     yield
     if not playbook.settled:
