@@ -52,4 +52,4 @@ RETURN:
     type: list
     elements: str
     sample:
-      - 'app_env_path: must be the absolute path of a file, such as /srv/app/.env [app1]'
+      - '[VAR_INVALID_FORMAT] app_env_path: must be the absolute path of a file, such as /srv/app/.env [app1]'

@@ -34,4 +34,4 @@ RETURN:
     type: list
     elements: str
     sample:
-      - 'app_env_path: must end with /.env, which the example looks for [app1]'
+      - '[APP_EXAMPLE_ENV_MISNAMED] app_env_path: must end with /.env, which the example looks for [app1]'

@@ -23,7 +23,7 @@ def main(role, name):
     from ansible.template import Templar
 
     init_plugin_loader([str(ROOT / "collections")])
-    loader, known = DataLoader(), {}
+    loader, known = DataLoader(), {"ansible_check_mode": False}
     folder = ROOT / "roles" / role
     for path in [folder / "defaults/main.yml", *folder.glob("vars/main.yml"), *folder.glob("vars/main/*.yml")]:
         known |= loader.load_from_file(str(path), trusted_as_template=True)

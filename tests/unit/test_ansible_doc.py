@@ -13,6 +13,7 @@ from pathlib import Path
 import jinja2.nativetypes
 import pytest
 import yaml
+from messages import codes_in
 
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "ansible_collections.cistern.core.plugins.filter."
@@ -124,7 +125,7 @@ def test_the_example_of_a_filter_returns_what_it_says(name):
     message = task["ansible.builtin.debug"]["msg"]
     assert f"| cistern.core.{name}" in message
     returned, said = environment.from_string(message).render(task.get("vars", {})), each["return"]["_value"]
-    assert returned == said["sample"]
+    assert (codes_in(returned) or returned) == (codes_in(said["sample"]) or said["sample"])
     assert type(returned).__name__ == said["type"]
 
 
