@@ -72,7 +72,8 @@ class Cluster:
         ids = [each.direct().execute_command("CLUSTER MYID") for each in (giver, taker)]
         how = f"--user {giver.user} " if giver.user else ""
         if giver.by_tls:
-            how += f"--tls --cacert /etc/ssl/cistern-redis/{giver.vars['redis_deployment']}/ca.crt "
+            tls = f"/etc/ssl/cistern-redis/{giver.vars['redis_deployment']}"
+            how += f"--tls --cacert {tls}/ca.crt --cert {tls}/client.crt --key {tls}/client.key "
         giver.run(
             f"REDISCLI_AUTH='{giver.vars['redis_password']}' redis-cli {how}"
             f"--cluster reshard {giver.address}:{giver.port} --cluster-yes "

@@ -65,7 +65,7 @@ class Secured(Deployment):
             self.wait("the links of all replicas", self.are_linked)
             self.run(name="app_env")
             self.load.ways = self.ways()
-            if "the next one goes on" not in said:
+            if "[TLS_ROLLOUT_" not in said:
                 self.wait_whole()
                 return
         raise AssertionError(f"not reached after {RUNS} runs: {said}")
