@@ -8,3 +8,4 @@ fixed:
   - The first run of ``site.yml`` failed when the cache is warmed from the inventory's Citus. Citus is now provisioned before the cache jobs.
   - A backup with an AOF from a newer Redis version was reported as corrupt.
   - "``make verify`` failed on the workers of a real Citus cluster."
+  - Cache warming from a database over TLS failed because the CA file on the host ended with a literal backslash sequence.

@@ -61,7 +61,7 @@ all:
     monitoring:
       vars:
         # asked often, and told at once, so that a test waits for seconds; the receiver is a part of the tests, on this machine
-        monitoring_scrape_interval: 2s
+        monitoring_scrape_interval: 5s
         monitoring_receivers:
           - name: tests
             webhook_configs:

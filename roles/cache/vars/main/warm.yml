@@ -14,8 +14,10 @@ __cache_warm_has_ca: "{{ __cache_warm_database != {} and __cache_warm_where.sslr
 # with those that are trusted beside it while the nodes move from one to another
 __cache_warm_ca: >-
   {{ lookup('ansible.builtin.file', __cache_warm_where.sslrootcert,
-            errors='ignore' if __cache_ca_may_be_missing | default(ansible_check_mode) else 'strict') | default('', true) ~ '\n'
+            errors='ignore' if __cache_ca_may_be_missing | default(ansible_check_mode) else 'strict') | default('', true) ~ __cache_newline
      ~ (__cache_warm_where.sslrootcert | dirname | cistern.core.trusted_authorities) if __cache_warm_has_ca else '' }}
+# Ansible does not interpret backslash escapes inside an expression.
+__cache_newline: "\n"
 __cache_warm_job:
   name: "{{ __cache_name }}"
   deployment: "{{ redis_deployment | default('') }}"
