@@ -53,7 +53,7 @@ molecule: setup-test    ## Run one scenario in full: make molecule S=default
 	@tests/run molecule:$(S)
 
 verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
-	@pytest tests/testinfra --ansible-inventory=$(INVENTORY)
+	@pytest -rfE tests/testinfra --ansible-inventory=$(INVENTORY)
 
 drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md
 	@python tests/drill/run.py

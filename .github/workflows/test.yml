@@ -41,11 +41,17 @@ jobs:
       matrix:
         scenario: ${{ fromJSON(needs.list-scenarios.outputs.names) }}
         suite: [noble]  # Ubuntu 24.04
+        # These scenarios test the Redis versions of specific Debian releases.
+        exclude:
+          - {scenario: redis_cluster}
+          - {scenario: redis_oldest}
         # Ubuntu 22.04 has Redis 6.0. The other scenarios use features of Redis 7.
         include:
           - {scenario: default, suite: jammy}
           - {scenario: citus, suite: jammy}
           - {scenario: citus_backup, suite: jammy}
+          - {scenario: redis_cluster, suite: trixie}
+          - {scenario: redis_oldest, suite: bullseye}
     env:
       LAB_SUITE: ${{ matrix.suite }}
       S: ${{ matrix.scenario }}

@@ -9,3 +9,5 @@ fixed:
   - A backup with an AOF from a newer Redis version was reported as corrupt.
   - "``make verify`` failed on the workers of a real Citus cluster."
   - Cache warming from a database over TLS failed because the CA file on the host ended with a literal backslash sequence.
+  - The SSH key and host keys of ``citus_restore_backup`` were written with the same sequence.
+  - "``make verify`` passed for an inventory without Redis or Citus hosts."

@@ -38,12 +38,15 @@ HOST_POSTGRESQL = "15"
 class SourceError(Exception):
     """The selected source cannot provide the packages."""
 
+    def __init__(self, message):
+        super().__init__(_without_credentials(message))
+
 
 class Source(typing.NamedTuple):
     """A package source. `uri` is empty for the stand-in; `reason` then explains the fallback."""
 
     uri: str
-    key: bytes = b""
+    key: typing.Optional[bytes] = None
     reason: str = ""
 
     @property
@@ -53,7 +56,7 @@ class Source(typing.NamedTuple):
     def notice(self):
         """Return the text that tells the user which Citus is in use."""
         if self.is_real:
-            return f"Citus: packages from {self.uri.removesuffix('/{distribution}')}"
+            return f"Citus: packages from {_without_credentials(self.uri).removesuffix('/{distribution}')}"
         lines = [
             "[CITUS_STAND_IN_USED] WARNING: this is NOT real Citus. The stand-in does not distribute rows.",
             self.reason,
@@ -146,8 +149,8 @@ def _download(origin, target, package, directory):
         root = Path(name)
         for path in ("etc/apt/apt.conf.d", "etc/apt/preferences.d", "var/lib/apt/lists", "var/cache/apt/archives"):
             (root / path).mkdir(parents=True)
-        (root / "key.asc").write_bytes(origin.key)
-        trust = f"signed-by={root}/key.asc" if origin.key else "trusted=yes"
+        (root / "key.asc").write_bytes(origin.key or b"")
+        trust = "trusted=yes" if origin.key is None else f"signed-by={root}/key.asc"
         (root / "etc/apt/sources.list").write_text(f"deb [{trust}] {uri} {target.suite} main\n")
         (root / "apt.conf").write_text(
             f'Dir "{root}"; Dir::State::status "/dev/null"; APT::Sandbox::User "root"; Acquire::Retries "1";\n'
@@ -171,6 +174,10 @@ def _locked_cache(target, identity):
     with open(directory / "lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield directory
+
+
+def _without_credentials(text):
+    return re.sub(r"://[^/\s]*@", "://", text)
 
 
 def _path(uri):

@@ -5,6 +5,11 @@ import nodes
 import pytest
 
 
+def pytest_sessionstart(session):
+    if not _found(session.config) and not _cluster(session.config):
+        raise pytest.UsageError(f"{_inventory(session.config)} is missing or has no hosts in group redis or citus.")
+
+
 def pytest_generate_tests(metafunc):
     if "node" in metafunc.fixturenames:
         found = _cluster(metafunc.config)

@@ -162,6 +162,13 @@ def test_a_raw_use_is_found():
     assert not raw_uses("{{ redis_kernel | bool and x }} {{ redis_port }}", "bool")
 
 
+def test_expressions_do_not_use_newline_escapes():
+    """Ansible keeps the backslash, which corrupts files such as certificates and SSH keys."""
+    paths = [path for path in READERS if path.suffix == ".yml"]
+    tokens = [(named(path), token) for path in paths for token in yaml.scan(path.read_text(), yaml.CSafeLoader)]
+    assert [name for name, token in tokens if r"'\n'" in getattr(token, "value", "")] == []
+
+
 # -- templates
 
 

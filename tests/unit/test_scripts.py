@@ -1,4 +1,4 @@
-"""The drills share code with the tests, but no test stage runs them. Check that they still load."""
+"""Entry points that no other stage runs: the drills, and `make verify` with bad input."""
 
 import subprocess
 import sys
@@ -12,3 +12,8 @@ DRILLS = Path(__file__).resolve().parents[1] / "drill"
 @pytest.mark.parametrize("name", ["run", "citus_downtime"])
 def test_drill_imports(name):
     subprocess.run([sys.executable, "-c", f"import {name}"], cwd=DRILLS, check=True)
+
+
+def test_verify_rejects_inventory_without_servers():
+    command = [sys.executable, "-m", "pytest", DRILLS.parent / "testinfra", "--ansible-inventory=unrelated,"]
+    assert subprocess.run(command, check=False).returncode == pytest.ExitCode.USAGE_ERROR

@@ -100,6 +100,19 @@ def test_rejects_vendor_index_signed_with_another_key(vendor, repository):
         fetch(select_source({}, vendor), TARGET)
 
 
+def test_empty_vendor_key_does_not_disable_verification(vendor, repository):
+    (repository / "gpgkey").write_text("")
+    with raises(SourceError, "CITUS_SOURCE_UNUSABLE"):
+        fetch(select_source({}, vendor), TARGET)
+
+
+def test_hides_mirror_password(unreachable):
+    source = select_source({"CITUS_TEST_APT_URI": unreachable.replace("://", "://user:secret@")})
+    with pytest.raises(SourceError) as caught:
+        fetch(source, TARGET)
+    assert "secret" not in source.notice() + str(caught.value)
+
+
 def test_missing_package_is_an_error_instead_of_a_fallback(vendor):
     with raises(SourceError, "CITUS_PACKAGE_MISSING", "postgresql-16-citus-13.2"):
         fetch(select_source({}, vendor), TARGET._replace(postgresql="16"))

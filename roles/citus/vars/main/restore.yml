@@ -39,8 +39,8 @@ __citus_restore_paths: >-
   {{ dict(__citus_backup_paths, lock_dir='/tmp/source/lock', ssh_key='/tmp/source/ssh-key', known_hosts='/tmp/source/known-hosts') }}
 __citus_restore_source: >-
   {{ {'conf': dict(citus_restore_backup, keep={}) | cistern.core.citus_backup_settings(__citus_restore_paths),
-      'ssh-key': citus_restore_backup.ssh_key ~ '\n' if citus_restore_backup.ssh_key | default('') else '',
-      'known-hosts': citus_restore_backup.known_hosts ~ '\n' if citus_restore_backup.known_hosts | default('') else ''}
+      'ssh-key': citus_restore_backup.ssh_key ~ __citus_newline if citus_restore_backup.ssh_key | default('') else '',
+      'known-hosts': citus_restore_backup.known_hosts ~ __citus_newline if citus_restore_backup.known_hosts | default('') else ''}
      if citus_restore_backup | default({}, true) != {} else {} }}
 
 # what the nodes have found, and what follows for each; a repository may be a folder of each machine by itself
@@ -62,3 +62,5 @@ __citus_restore_nodes: >-
 __citus_restore_problems: >-
   {{ ['fetched', 'closed', 'replaced', 'proven'] | map('regex_replace', '^', '__citus_restore_')
      | cistern.core.citus_restore_problems(ansible_play_hosts_all, hostvars) }}
+# Ansible does not interpret backslash escapes inside an expression.
+__citus_newline: "\n"
