@@ -21,7 +21,8 @@ def test_warming_rejects_untrusted_database_certificate(playbook, primary, tmp_p
     other_ca.write_text(Authority.unknown().pem())
     database = {"user": "cache_reader", "sslrootcert": str(other_ca)}
     run = playbook.run({"cache_warm_database": database}, name="cache_warm", fails=True)
-    assert "certificate verify failed" in " ".join(run.output.split()) and count_countries(primary) == 0
+    assert Message("CACHE_WARM_DATABASE_UNAVAILABLE", "SSL error") in run.messages
+    assert count_countries(primary) == 0
 
 
 def test_warms_cache_from_citus(playbook, primary, country_count):
