@@ -186,24 +186,26 @@ def psql(user, program, port, role, database, password):
     return as_user(user, run)
 
 
-def asked(host, port, commands):
+def asked(host, port, commands, certificate=None):
     """Return the answers of a server of Redis to commands, or why there are none; without commands whether it opens.
 
     At tls://HOST it is asked by TLS, whoever it is.
     """
     try:
-        with connected(host, port) as connection, connection.makefile("rwb") as stream:
+        with connected(host, port, certificate) as connection, connection.makefile("rwb") as stream:
             return [_answer(stream, words) for words in commands] or ["open"]
     except OSError as error:
         return [f"closed: {error}"]
 
 
-def connected(host, port):
+def connected(host, port, certificate=None):
     connection = socket.create_connection((host.split("//")[-1], port), timeout=3)
     if not host.startswith("tls://"):
         return connection
     context = ssl.create_default_context()
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    if certificate:
+        context.load_cert_chain(certificate, certificate.removesuffix(".crt") + ".key")
     return context.wrap_socket(connection)
 
 
@@ -211,7 +213,12 @@ def asked_as(user, host, port, commands):
     """Return the answers to a user of the toolkit, who has its password in a file of root."""
     with open(_password_file(user), "rb") as file:
         password = file.read().strip()
-    return asked(host, port, [[b"AUTH", user.encode(), password], *commands])
+    # With mTLS, the host has one client certificate per deployment.
+    for certificate in glob.glob("/etc/ssl/cistern-redis/*/client.crt") or [None]:
+        answers = asked(host, port, [[b"AUTH", user.encode(), password], *commands], certificate)
+        if not answers[0].startswith("closed: "):
+            break
+    return answers
 
 
 def _password_file(user):
