@@ -1,0 +1,69 @@
+"""The data-safety guard, which checks every plan before its first step is applied.
+
+Each planner has a table, `STEP_HAZARDS`, that classifies all of its step types. A hazard describes what a step type
+can do. A risk describes what one step would do to the observed data. The guard refuses a plan unless the operator has
+confirmed the target of each risk in `cistern_confirm`.
+"""
+
+import enum
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
+
+# Module option that receives `cistern_confirm`. Ansible splits a comma-separated string into a list.
+CONFIRM_OPTION = {"confirm": {"type": "list", "elements": "str", "default": []}}
+
+
+class Effect(enum.Flag):
+    NONE = 0
+    DESTROYS_DATA = enum.auto()
+    REDUCES_DURABILITY = enum.auto()
+    BLOCKS_WRITES = enum.auto()
+
+
+class Risk(typing.NamedTuple):
+    """`loss` is a coded sentence that quantifies the damage; `alternative` is a sentence with the safe remedy.
+
+    `target` is the host, deployment or database name that confirms the risk. None means that confirmation cannot help.
+    """
+
+    loss: str
+    alternative: str
+    target: typing.Optional[str] = None
+
+    def __str__(self):
+        confirmation = f" To proceed anyway, rerun with -e cistern_confirm={self.target}" if self.target else ""
+        return f"{self.loss} {self.alternative}{confirmation}"
+
+
+class Hazard(typing.NamedTuple):
+    """The possible effects of a step type. A hazard with effects has `assess`, `safeguard` or both.
+
+    `assess(step, want, have)` is pure and yields the step's risks. `safeguard` states why the step needs no assessment,
+    for example because the server ends a write pause after a timeout.
+    """
+
+    effects: Effect
+    assess: typing.Optional[typing.Callable[..., typing.Iterable[Risk]]] = None
+    safeguard: str = ""
+
+
+HARMLESS = Hazard(Effect.NONE)
+
+
+def guard(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
+    """Return the confirmed risks of `steps`. The caller must keep a copy of the data that they affect.
+
+    Each step is a dict with its type in "do". `want["confirm"]`, if present, lists the confirmed targets.
+    Raises LosesData with one argument per unconfirmed risk, and KeyError for an unclassified step type.
+    """
+    risks: list[Risk] = []
+    for step in steps:
+        assess = hazards[step["do"]].assess
+        risks += assess(step, want, have) if assess else ()
+    risks = list(dict.fromkeys(risks))
+    confirmed = {target.strip() for target in want.get("confirm") or ()}
+    refused = [str(risk) for risk in risks if not risk.target or risk.target not in confirmed]
+    if refused:
+        raise LosesData(*refused)
+    return risks
