@@ -39,11 +39,14 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
+  - cistern.core.confirm
   - cistern.core.file.secret_conf
   - cistern.core.file.of_an_instance
   - cistern.core.redis_connection
   - cistern.core.redis_connection.users
 options:
+  host: {description: Inventory name of the instance., type: str, required: true}
+  deployment_name: {description: Name of the instance's deployment., type: str, required: true}
   unit: {description: The systemd unit of the instance., type: str, required: true}
   conf: {description: The file redis.conf.}
   files:

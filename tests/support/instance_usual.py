@@ -30,6 +30,9 @@ def usual():
     }
     found = {"kind": "file", "mtime": 100}
     want = {
+        "host": "b",
+        "deployment_name": "cache",
+        "confirm": [],
         "conf": conf,
         "files": [unit],
         "unit": "redis-server.service",

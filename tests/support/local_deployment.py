@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, inventory, module_args, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
+from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
 from local_role import RoleVariables
 
@@ -160,8 +161,18 @@ class Deployment:
         }
         return first.host.run("redis_cluster", {"cluster": cluster, "password": first.password, **options}, check)
 
+    def validate(self):
+        """Observe all instances. Like redis_check, raise ModuleFailed with every refusal, listed in `errors`."""
+        errors = [error for instance in self.instances for error in instance.observe()["wrong"]]
+        if errors:
+            raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
+
     def converge(self):
-        """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self."""
+        """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self.
+
+        A refusal raises ModuleFailed before any server changes. Set `variables["cistern_confirm"]` to confirm a risk.
+        """
+        self.validate()
         self.configure()
         if self.variables["redis_mode"] == "cluster":
             self.configure_cluster()

@@ -8,9 +8,11 @@ replicas, and can override the declared deployment (`is`) and its observed state
 import copy
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe, diffs, notes
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan, restarts
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import decide
 from case_files import Cases
@@ -86,9 +88,10 @@ def test_plan(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises((Refused, redis_acl_file.Unusable), *case["refused"]):
-            plan(want, have)
+            safety.guard(plan(want, have), STEP_HAZARDS, want, have)
     else:
         steps = plan(want, have)
+        safety.guard(steps, STEP_HAZARDS, want, have)
         assert [describe(step) for step in steps] == expected(case["steps"])
         assert any(step.get("carry") for step in steps) == case.get("snapshot", False)
         for step, (_code, *values) in zip(steps, case["steps"]):

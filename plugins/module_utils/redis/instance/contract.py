@@ -6,6 +6,7 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, NodeState, User, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
@@ -16,6 +17,10 @@ Settings = dict[str, typing.Any]
 
 
 class Want(typing.TypedDict):
+    # inventory names, and those among them that the operator has confirmed
+    host: str
+    deployment_name: str
+    confirm: list[str]
     unit: str
     conf: WantedFile
     files: list[WantedFile]
@@ -96,6 +101,8 @@ class Have(typing.TypedDict):
     unread: bool
     # addresses at which it answers without a password
     open: list[str]
+    # risks of the plan that the operator has confirmed; set by the guard
+    confirmed: list[Risk]
 
 
 class _Do(typing.TypedDict):

@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import notes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.doors import closed_to
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import immutable, observe, unreachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
 
@@ -50,6 +51,8 @@ def drift(want: Want) -> dict:
             **role(have),
             **of_cluster(have),
         }
+    except LosesData as error:
+        wrong += error.args
     except UNUSABLE as error:
         wrong.append(str(error))
     except FAILURES:
@@ -58,10 +61,12 @@ def drift(want: Want) -> dict:
 
 
 def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return what there is, and the steps from there."""
+    """Return the observed state and the plan. Raises LosesData if the plan has an unconfirmed risk."""
     have = observe(want, link)
     known = immutable(want["immutable"], have["running_version"] or have["version"])
-    return have, plan({**want, "immutable": known}, have)
+    steps = plan({**want, "immutable": known}, have)
+    have["confirmed"] = safety.guard(steps, STEP_HAZARDS, want, have)
+    return have, steps
 
 
 def _left_by_a_run(want: Want, have: Have):

@@ -68,6 +68,7 @@ def observe(want: Want, link: Link) -> Have:
         "client_certificate": certificate.client_needed(want["certificate"]),
         "unread": False,
         "open": [],
+        "confirmed": [],
     }
     if not redis_server.is_installed():
         _judge_files(want)

@@ -2,13 +2,16 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, safety
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
 
 INSTANCE = {
+    **safety.CONFIRM_OPTION,
+    "host": {"type": "str", "required": True},
+    "deployment_name": {"type": "str", "required": True},
     "unit": {"type": "str", "required": True},
     "conf": {"type": "dict", "required": True, "options": files.SECRET_OPTIONS},
     "files": {"type": "list", "elements": "dict", "default": [], "options": files.UNIT_OPTIONS},

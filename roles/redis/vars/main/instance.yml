@@ -234,6 +234,9 @@ __redis_restart_seconds: >-
 
 # -- what the module redis_config is told of the instance, in each of its phases
 __redis_instance_args:
+  host: "{{ inventory_hostname }}"
+  deployment_name: "{{ redis_deployment }}"
+  confirm: "{{ cistern_confirm | default([]) }}"
   unit: "{{ __redis_unit }}"
   conf: "{{ __redis_conf }}"
   files: "{{ __redis_files }}"

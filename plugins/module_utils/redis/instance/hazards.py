@@ -1,0 +1,40 @@
+"""The data-safety classification of the steps in instance/plan.py."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+
+ANY_EFFECT = Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES
+
+
+def _combine(*assessors):
+    return lambda step, want, have: [risk for assess in assessors for risk in assess(step, want, have)]
+
+
+_CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
+
+STEP_HAZARDS = {
+    "set": Hazard(ANY_EFFECT, _combine()),
+    "append only": Hazard(Effect.REDUCES_DURABILITY, _combine()),
+    "write": Hazard(ANY_EFFECT, _combine()),
+    "start": Hazard(ANY_EFFECT, _combine()),
+    "restart": Hazard(ANY_EFFECT, _combine()),
+    # The observe and change phases plan "report" in place of "restart", and must refuse the same risks.
+    "report": Hazard(ANY_EFFECT, _combine()),
+    "replicate": Hazard(Effect.DESTROYS_DATA, _combine()),
+    "switch over": Hazard(Effect.BLOCKS_WRITES, safeguard="The switchover has its own guarded plan."),
+    "close default": Hazard(Effect.BLOCKS_WRITES, safeguard="Planning fails while clients use the default user."),
+    "default password": _CHANGES_ACCESS,
+    "user": _CHANGES_ACCESS,
+    "remove user": _CHANGES_ACCESS,
+    "write users": _CHANGES_ACCESS,
+    "save users": HARMLESS,
+    "open default": HARMLESS,
+    "make password": HARMLESS,
+    "certificate": HARMLESS,
+    "client certificate": HARMLESS,
+    "read certificates": HARMLESS,
+    "leave alone": HARMLESS,
+    "kernel": HARMLESS,
+    "remove": HARMLESS,
+    "reload units": HARMLESS,
+    "enable": HARMLESS,
+}
