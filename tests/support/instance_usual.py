@@ -16,6 +16,21 @@ SETTINGS = {
     "rename-command": "flushall get set",
     "loadmodule": "",
 }
+NO_DATA = {
+    "files": {},
+    "loads": "",
+    "bytes": 0,
+    "persistent": True,
+    "has_data": False,
+    "exact": True,
+    "keys": 0,
+    "databases": [],
+    "memory_bytes": 0,
+    "replication_id": None,
+    "offset": 0,
+    "age_seconds": 0,
+    "free_bytes": 1 << 40,
+}
 
 
 def usual():
@@ -67,6 +82,7 @@ def usual():
         "keys": 0,
         "databases": [],
         "stored": False,
+        "data": dict(NO_DATA),
         "descriptors": 65535,
         "replicaof": "",
         "state": None,

@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.contract import 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, NodeState, User, View
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
 
 # Values as CONFIG GET has them. Local users stand among them under "user NAME", with what the server makes of their
@@ -66,6 +67,8 @@ class Have(typing.TypedDict):
     databases: list[int]
     # whether there is data on disk
     stored: bool
+    # None until Redis is installed
+    data: DataFiles | None
     passwords: list[str | None]
     descriptors: int
     # what the server says of the last time that it wrote its data

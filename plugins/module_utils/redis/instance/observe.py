@@ -1,14 +1,11 @@
 """What there is of a Redis instance on this machine: files, unit, kernel, the server's values. Reads only."""
 
-import glob
-import os
-
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, kernel, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import connected, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import connected, data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
@@ -45,6 +42,7 @@ def observe(want: Want, link: Link) -> Have:
         "keys": 0,
         "databases": [],
         "stored": False,
+        "data": None,
         "passwords": [],
         "descriptors": 0,
         "unsaved": {},
@@ -85,7 +83,8 @@ def observe(want: Want, link: Link) -> Have:
     if have["unit"]["active"] in ("active", "reloading"):
         _observe_server(want, have, text or "", link)
     _observe_users(want, have, text or "", link)
-    have["stored"] = _stored(have["on_disk"] or have["wanted"])
+    data = have["data"] = data_files.observe(data_settings(have), count_keys=have["running"] is None)
+    have["stored"] = bool(data["files"])
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()
@@ -223,11 +222,9 @@ def _observe_users(want: Want, have: Have, text, link: Link):
             have["running"][key] = running.get(name, "") if same else wanted
 
 
-def _stored(settings):
-    """Whether a folder of data holds a snapshot or an AOF (a file before 7.0, a folder since)."""
-    folder = settings.get("dir") or "/var/lib/redis"
-    names = [settings.get(name) for name in ("dbfilename", "appendfilename", "appenddirname")]
-    return any(glob.glob(os.path.join(folder, name)) for name in names if name)
+def data_settings(have: Have):
+    """Return the settings that locate the instance's current data files."""
+    return have["running"] or have["on_disk"] or have["wanted"]
 
 
 def immutable(by_series, version):

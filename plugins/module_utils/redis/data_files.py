@@ -1,0 +1,264 @@
+"""The RDB and AOF files of a Redis instance: what the server would load, and safety copies.
+
+`settings` is always {directive: value} as CONFIG GET reports it; missing directives have their default values.
+The start guard uses this module on the host, so its imports are relative.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import os
+import pwd
+import shutil
+import subprocess
+import tempfile
+import time
+import typing
+
+from . import client as redis_server
+
+DEFAULTS = {
+    "dir": "/var/lib/redis",
+    "dbfilename": "dump.rdb",
+    "appendfilename": "appendonly.aof",
+    "appenddirname": "appendonlydir",
+}
+# Files up to this size are loaded to count their keys. It is the default of auto-aof-rewrite-min-size, so a larger AOF
+# normally has an RDB header with a usable estimate.
+LOAD_LIMIT_BYTES = 64 << 20
+LOAD_TIMEOUT_SECONDS = 60
+COPY_PREFIX = "cistern-kept-"
+# Opcodes and string encodings from src/rdb.h.
+_FUNCTION, _AUX, _RESIZE_DB, _SELECT_DB, _EOF = 245, 250, 251, 254, 255
+_INTEGER_WIDTHS, _LZF = {0: 1, 1: 2, 2: 4}, 3
+
+
+class DataFiles(typing.TypedDict):
+    """Except for `files`, `persistent` and `free_bytes`, the fields describe the files that the server would load."""
+
+    # {path: size in bytes} of all RDB and AOF files
+    files: dict[str, int]
+    # "rdb", "aof", or "" if the server would start empty
+    loads: str
+    bytes: int
+    # whether save points or the AOF are enabled
+    persistent: bool
+    # False only if the files are known to contain no keys
+    has_data: bool
+    # Unless `exact`, `keys` and `databases` cover only the first database in the RDB header.
+    exact: bool
+    keys: int
+    databases: list[int]
+    memory_bytes: int
+    # Only the RDB file of a server that has replicated contains these; otherwise None and 0.
+    replication_id: str | None
+    offset: int
+    age_seconds: int
+    free_bytes: int
+
+
+def observe(settings, count_keys=False) -> DataFiles:
+    """Return the state of the data files, reading only one file header.
+
+    With `count_keys`, which is meant for stopped servers, a temporary server also loads a copy of small files.
+    """
+    rdb, aof = list_files(settings)
+    kind, loaded = ("aof", aof) if settings.get("appendonly") == "yes" else ("rdb", rdb)
+    parts = {path: stat for path, stat in loaded.items() if stat.st_size and not path.endswith(".manifest")}
+    header = _read_header(min(parts, key=lambda path: ".base." not in os.path.basename(path))) if parts else {}
+    position = header if kind == "rdb" else {}
+    written = int(position.get("ctime") or max((stat.st_mtime for stat in parts.values()), default=time.time()))
+    is_empty = not parts or (len(parts) == 1 and header.get("empty", False))
+    found: DataFiles = {
+        "files": {path: stat.st_size for path, stat in (rdb | aof).items()},
+        "loads": kind if loaded else "",
+        "bytes": sum(stat.st_size for stat in parts.values()),
+        "persistent": is_persistent(settings),
+        "has_data": not is_empty,
+        "exact": is_empty,
+        "keys": header.get("keys", 0),
+        "databases": header.get("databases", []),
+        "memory_bytes": int(header.get("used-mem") or 0),
+        "replication_id": position.get("repl-id") or None,
+        "offset": int(position.get("repl-offset") or 0),
+        "age_seconds": int(time.time()) - written,
+        "free_bytes": _free_bytes(get_path(settings)),
+    }
+    if count_keys and not is_empty and found["bytes"] <= LOAD_LIMIT_BYTES and (info := _load(settings, loaded)):
+        counts = {int(name[2:]): info[name]["keys"] for name in info if name[:2] == "db" and name[2:].isdigit()}
+        found.update({"exact": True, "has_data": bool(counts), "keys": sum(counts.values()), "databases": [*counts]})
+        found["memory_bytes"] = info["used_memory"] - info.get("used_memory_startup", 0)
+    return found
+
+
+def is_persistent(settings) -> bool:
+    return settings.get("appendonly") == "yes" or settings.get("save") != ""
+
+
+def get_path(settings, *directives) -> str:
+    """Return the data directory, joined with the values of file name directives."""
+    return os.path.join(*(settings.get(name) or DEFAULTS[name] for name in ("dir", *directives)))
+
+
+def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_result]]:
+    """Return the existing RDB files and AOF files. Redis 7 still loads a single-file AOF if there is no manifest."""
+    parts = sorted(glob.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*"))
+    if not any(path.endswith(".manifest") for path in parts) and os.path.exists(get_path(settings, "appendfilename")):
+        parts = [get_path(settings, "appendfilename")]
+    return _stat([get_path(settings, "dbfilename")]), _stat(parts)
+
+
+def _stat(paths):
+    found = {}
+    for path in filter(os.path.isfile, paths):
+        with contextlib.suppress(FileNotFoundError):  # An AOF rewrite has just finished.
+            found[path] = os.stat(path)
+    return found
+
+
+def _free_bytes(directory):
+    directory = os.path.abspath(directory)
+    while not os.path.exists(directory):
+        directory = os.path.dirname(directory)
+    return shutil.disk_usage(directory).free
+
+
+def describe(data: DataFiles) -> str:
+    """Return the amount of data, for messages."""
+    if data["exact"]:
+        return f"{data['keys']} keys"
+    return f"{data['bytes']} bytes of data" + (f" (about {data['keys']} keys)" if data["keys"] else "")
+
+
+def _read_header(path) -> dict:
+    """Return the auxiliary fields of an RDB file, plus `empty`, or `keys` and `databases`, as far as they are readable.
+
+    The layout is that of rdbSaveRio() in src/rdb.c.
+    """
+    header: dict = {}
+    with contextlib.suppress(OSError, LookupError, ValueError), open(path, "rb") as file:
+        if not file.read(9).startswith((b"REDIS", b"VALKEY")):
+            return {}
+        while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION):
+            name = _read_string(file)
+            if opcode == _AUX:
+                value = _read_string(file)
+                header[name] = int(value) if name in ("ctime", "used-mem", "repl-offset") else value
+        # In a single-file AOF, commands may follow the 8-byte checksum.
+        header["empty"] = opcode == _EOF and len(file.read(9)) <= 8
+        if opcode == _SELECT_DB:
+            header["databases"] = [_read_length(file)]
+            if file.read(1)[0] == _RESIZE_DB:
+                header["keys"] = _read_length(file)
+    return header
+
+
+def _read_length(file) -> int:
+    first = file.read(1)[0]
+    if first < 0x80:
+        return first if first < 0x40 else (first & 0x3F) << 8 | file.read(1)[0]
+    return int.from_bytes(file.read({0x80: 4, 0x81: 8}[first]), "big")
+
+
+def _read_string(file) -> str:
+    """Return a short string. Skip a long or compressed one and return ""."""
+    if file.peek(1)[0] < 0xC0:
+        size = _read_length(file)
+        if size <= 256:
+            return file.read(size).decode(errors="replace")
+    elif (encoding := file.read(1)[0] & 0x3F) == _LZF:
+        size, _uncompressed = _read_length(file), _read_length(file)
+    else:
+        return str(int.from_bytes(file.read(_INTEGER_WIDTHS[encoding]), "little", signed=True))
+    file.seek(size, os.SEEK_CUR)
+    return ""
+
+
+def _load(settings, paths) -> dict | None:
+    """Return the INFO of a temporary server that has loaded a copy of the files, or None if it cannot load them."""
+    with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix="cistern-count-") as directory:
+        account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
+        _copy(settings, paths, directory, (account.pw_uid, account.pw_gid))
+        options = {name: settings.get(name) for name in (*DEFAULTS, "appendonly")}
+        options |= {"dir": directory, "port": "0", "unixsocket": socket, "databases": "1024"}
+        arguments = [word for name, value in options.items() if value for word in (f"--{name}", value)]
+        with subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", redis_server.BINARY, *arguments, "--save", ""],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            cwd=directory,
+            user=account.pw_uid,
+            group=account.pw_gid,
+            extra_groups=[] if os.geteuid() == 0 else None,
+        ) as server:
+            client, deadline = redis_server.Client(socket=socket), time.monotonic() + LOAD_TIMEOUT_SECONDS
+            try:
+                while server.poll() is None and time.monotonic() < deadline:
+                    with contextlib.suppress(OSError):
+                        if os.path.exists(socket) and not (info := client.info())["loading"]:
+                            return info
+                    time.sleep(0.01)
+            finally:
+                client.close()
+                server.kill()
+    return None
+
+
+def keep_copy(settings, label="confirmed") -> str:
+    """Copy all data files to a new subdirectory of the data directory, and return a message on how to recover them.
+
+    Returns "" if there are no files. Save a running server first. Raises OSError, for example if the disk is full.
+    """
+    rdb, aof = list_files(settings)
+    if not rdb and not aof:
+        return ""
+    with new_copy_directory(settings, label) as directory:
+        owner = os.stat(get_path(settings))
+        _copy(settings, [*rdb, *aof], directory, (owner.st_uid, owner.st_gid) if os.geteuid() == 0 else (-1, -1))
+    return describe_copy(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
+
+
+@contextlib.contextmanager
+def new_copy_directory(settings, label):
+    """Create and yield a directory for a safety copy. Remove it if the block fails."""
+    prefix = f"{COPY_PREFIX}{label}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-"
+    directory = tempfile.mkdtemp(prefix=prefix, dir=get_path(settings))
+    try:
+        yield directory
+    except BaseException:
+        shutil.rmtree(directory, ignore_errors=True)
+        raise
+
+
+def describe_copy(settings, directory, is_aof=False) -> str:
+    names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
+    options = "".join(f" --{name} {settings[name]}" for name in names if settings.get(name))
+    return (
+        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run `redis-server --port 0 "
+        f"--unixsocket {directory}/s --dir {directory}{options}` as {redis_server.USER} and MIGRATE them from that "
+        "server. Delete the directory when it is no longer needed."
+    )
+
+
+def _copy(settings, paths, directory, owner):
+    """Copy files below `directory`. Redis never modifies an RDB file in place, so a hard link is sufficient for it."""
+    created = {directory}
+    for path in paths:
+        target = os.path.join(directory, os.path.relpath(path, get_path(settings)))
+        os.makedirs(os.path.dirname(target), 0o700, exist_ok=True)
+        created.add(os.path.dirname(target))
+        if path.endswith(".rdb"):
+            with contextlib.suppress(OSError):
+                os.link(os.path.realpath(path), target)
+                continue
+        # Keep the owner and mode: the copy must not be readable by anyone who cannot read the original.
+        with open(path, "rb") as source, open(target, "xb") as copy:
+            stat = os.fstat(source.fileno())
+            os.fchmod(copy.fileno(), stat.st_mode & 0o666)
+            if os.geteuid() == 0:
+                os.fchown(copy.fileno(), stat.st_uid, stat.st_gid)
+            shutil.copyfileobj(source, copy)
+    for path in sorted(created, reverse=True):
+        os.chown(path, *owner, follow_symlinks=False)

@@ -1,0 +1,47 @@
+"""Observing and copying the data files that a real server wrote."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from local_redis import start_replica, start_server
+from messages import Message
+from waiting import wait_for
+
+
+def test_reads_the_replication_position_from_the_rdb_header(network):
+    server = start_server(network, {"repl-ping-replica-period": 3600})
+    start_replica(network, server)
+    settings = server.call("CONFIG GET", "*")
+    assert not data_files.observe(settings)["has_data"]
+    server.call("FUNCTION", "LOAD", "#!lua name=a\nredis.register_function('a', function() end)" + " " * 500)
+    server.client().mset(dict.fromkeys(range(300), 1))
+    wait_for(lambda: server.call("SAVE"))
+    data, info = data_files.observe(settings), server.call("INFO")
+    assert (data["loads"], data["keys"], data["exact"]) == ("rdb", 300, False)
+    assert (data["replication_id"], data["offset"]) == (info["master_replid"], info["master_repl_offset"])
+    assert data["memory_bytes"] and data["free_bytes"]
+    ignored = data_files.observe({**settings, "appendonly": "yes"})
+    assert ignored["files"] and not ignored["loads"] and not ignored["has_data"]
+
+
+@pytest.mark.parametrize("directives", [{"save": "900 1"}, {"appendonly": "yes"}], ids=["rdb", "aof"])
+def test_kept_copy_survives_later_writes(network, directives):
+    server = start_server(network, directives)
+    settings = server.call("CONFIG GET", "*")
+    for database in (0, 3):
+        server.client(db=database).mset({"a": 1, "b": 2})
+    server.service.restart()
+    message = data_files.keep_copy(settings)
+    [copy] = server.data_directory.glob("cistern-kept-*")
+    assert message == Message("REDIS_DATA_KEPT", copy)
+    server.call("FLUSHALL")
+    server.service.stop()
+    with server.host.activated():
+        assert not data_files.observe(settings, count_keys=True)["has_data"]
+        kept = data_files.observe({**settings, "dir": str(copy)}, count_keys=True)
+    assert (kept["exact"], kept["keys"], kept["databases"]) == (True, 4, [0, 3])
+
+
+@pytest.mark.parametrize("content", [b"garbage", b"REDIS0010\xfa\x81" + b"\xff" * 8, b"REDIS0010"])
+def test_damaged_file_counts_as_data(tmp_path, content):
+    (tmp_path / "dump.rdb").write_bytes(content)
+    assert data_files.observe({"dir": str(tmp_path)})["has_data"]
