@@ -9,8 +9,8 @@ import subprocess
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Client, RedisError, pairs
+from ..host.endpoint import connectable
+from .connection import Client, RedisError, pairs
 
 # What a server answers to one who is logged in, and does not serve just now: it cannot write its data, its primary is
 # away, a script runs.

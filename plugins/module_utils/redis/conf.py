@@ -3,7 +3,7 @@
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ..host import secrets
 
 # Redis changes its own file too: who it replicates, and the ACL users it holds. A rewrite keeps these lines.
 SERVER_OWNED = ("replicaof", "slaveof", "user")

@@ -4,7 +4,7 @@ import contextlib
 import re
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp
+from . import resp
 
 # Seconds that a call may take: a fork, or a disk that is behind.
 PATIENCE = 120

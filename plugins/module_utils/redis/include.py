@@ -3,8 +3,8 @@
 import glob
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import folders
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ..host import folders
+from . import conf as redis_conf
 
 # The server itself gives up at a depth that no person writes; a file that includes itself goes on for ever.
 DEPTH = 16
