@@ -28,6 +28,8 @@
   gather_facts: false
   # one node that is wrong or out of reach stops all of them: a cluster is changed as a whole or not at all
   any_errors_fatal: true
+  vars:
+    __citus_defers_health: true
   tasks:
     - name: Converge every node
       ansible.builtin.import_role:

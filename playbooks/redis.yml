@@ -66,6 +66,15 @@
         rolespec_validate: false
       tags: [always]
 
+- name: Check the deployments that were changed or unavailable
+  hosts: "{{ hostvars | default({}) | cistern.core.redis_due(['verify']) }}"
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Check the deployment
+      ansible.builtin.include_role: {name: redis, tasks_from: verify, rolespec_validate: false}
+      tags: [always, health]
+
 # a run that went on with nobody has stated it with its verdict
 - name: Health
   ansible.builtin.import_playbook: health.yml

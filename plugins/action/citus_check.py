@@ -3,11 +3,12 @@
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
@@ -57,7 +58,14 @@ class ActionModule(InventoryCheck):
             roles=citus_roles.names(cluster["role"]),
             names=citus_inventory.issued_names(nodes),
         )
-        return cluster
+        return {**cluster, "verifier": self._select_verifier(endpoints)}
+
+    def _select_verifier(self, nodes):
+        """Return the host that checks the cluster at the end of the run, or "" if repairs remain unapplied."""
+        hosts = self.vars["ansible_play_hosts_all"]
+        observed = [self.vars["hostvars"].raw_get(name).get(self._register()) or {} for name in hosts]
+        applies = health.applies_changes(self.vars, ("citus", "citus_topology", "citus_tables", "citus_configure"))
+        return citus_due.first_node(nodes, hosts) if applies or citus_due.has_lasting_problem(observed) else ""
 
     def _wrong(self, node):
         """Yield what a host said that cannot work there, or that a run must not end."""

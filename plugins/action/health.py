@@ -1,4 +1,4 @@
-"""State what is not whole at the end of a run, from what its hosts were asked anyway; contacts no host."""
+"""Report the health verdict at the end of a run. Contacts no host."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
@@ -6,12 +6,12 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 
 
 class ActionModule(ActionBase):
-    """Returns the sentences in `health`, and as warnings. With `strict`, one of them fails the run."""
+    """Fails on critical problems and, with `strict`, on warnings."""
 
     _requires_connection = False
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
         hostvars = task_vars["hostvars"]
-        found = health.sentences({name: hostvars.raw_get(name) for name in task_vars["ansible_play_hosts_all"]})
-        return {"changed": False, **health.result(found, boolean(self._task.args.get("strict", False)))}
+        hosts = {name: hostvars.raw_get(name) for name in task_vars["ansible_play_hosts_all"]}
+        return {"changed": False, **health.verdict(hosts, boolean(self._task.args.get("strict", False)))}

@@ -49,6 +49,22 @@ DUE = {
 }
 
 
+def _health_options(args, task_vars):
+    """Return options that make one host of each deployment check all of it, including hosts excluded by --limit."""
+    host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
+    options: dict = {}
+    if "instance" in args:
+        members = [node["host"] for node in args["instance"]["deployment"].get("nodes", [])]
+        options["probe"] = host == next((name for name in members if name in batch), host)
+    if (
+        "node" in args
+        and "cluster" not in args
+        and host == citus_due.first_node(task_vars["__citus_check"]["nodes"], batch)
+    ):
+        options["citus_health"] = {"database": args["node"]["database"]["name"], "port": args["node"]["port"]}
+    return options
+
+
 class ActionModule(ActionBase):
     """Takes the module's options; a part is as the action of its own module takes it.
 
@@ -69,6 +85,7 @@ class ActionModule(ActionBase):
         for name in args.keys() & PARTS.keys():
             args[name] = PARTS[name](self, variables, args[name])
         args["files"] = [each["path"] for each in files]
+        args |= _health_options(args, task_vars)
         result = self._execute_module(module_args=args, task_vars=task_vars)
         if "facts" in result:
             result["facts"]["differing_files"] = self._differing(files, result, task_vars)

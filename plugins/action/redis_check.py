@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventor
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import due
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import due, select_verifiers
 
 
 class ActionModule(InventoryCheck):
@@ -34,7 +34,7 @@ class ActionModule(InventoryCheck):
         if strict is None or not due or due["instances"] or due["sentinels"]:
             return found
         hostvars, playing = task_vars["hostvars"], task_vars["ansible_play_hosts_all"]
-        stated = health.result(health.sentences({name: hostvars.raw_get(name) for name in playing}), boolean(strict))
+        stated = health.verdict({name: hostvars.raw_get(name) for name in playing}, boolean(strict))
         return {**found, **stated, "warnings": [*found["warnings"], *stated.get("warnings", [])]}
 
     def validate(self):
@@ -104,7 +104,9 @@ class ActionModule(InventoryCheck):
     def _due(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
         observed = {name: found for name, found in self._observed().items() if name in names}
-        return due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
+        found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
+        applies = health.applies_changes(self.vars, ("redis", "redis_configure", "redis_sentinel"))
+        return {**found, "verify": select_verifiers(deployments, observed, found, applies)}
 
     def _applications(self):
         """Return {host: what it says of the deployment that it uses}."""

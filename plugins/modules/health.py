@@ -9,7 +9,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  strict: {description: Whether what is not whole fails the run. It is a warning otherwise., type: bool, default: false}
+  strict: {description: Whether warnings also fail the run. Critical problems always do., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: State what is not whole

@@ -5,6 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
+from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
@@ -29,6 +30,8 @@ options:
   files: {description: Files to look for., type: list, elements: str, default: []}
   claims: {description: What the machine must have free., type: dict, default: {}}
   instance: {description: A Redis instance. Its options are those of M(cistern.core.redis_config)., type: dict}
+  probe: {description: Whether to check the availability of the whole Redis deployment., type: bool, default: false}
+  citus_health: {description: "A health check. Its options are those of M(cistern.core.citus_health).", type: dict}
   sentinel: {description: A Sentinel. Its options are those of M(cistern.core.redis_sentinel)., type: dict}
   node: {description: A Citus node. Its options are those of M(cistern.core.citus_server)., type: dict}
   cluster: {description: "Nodes, on the coordinator. Its options are those of M(cistern.core.citus_node).", type: dict}
@@ -47,7 +50,7 @@ EXAMPLES = r"""
 RETURN = r"""
 facts: {description: What the machine is and has., type: dict, returned: always}
 instance:
-  description: "C(differs), C(notes), C(health), C(role) in its deployment."
+  description: "C(differs), C(notes), C(health), C(role) in its deployment, and C(unavailable) with O(probe)."
   type: dict
   returned: where one is named
 sentinel: {description: "C(differs), C(notes), C(health).", type: dict, returned: where one is named}
@@ -56,6 +59,7 @@ node:
   type: dict
   returned: where one is named
 cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned: where one is named}
+citus_health: {description: C(health)., type: dict, returned: when requested}
 tables: {description: "C(differs), C(notes).", type: dict, returned: where they are named}
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
@@ -70,6 +74,8 @@ SPEC = {
     "files": {"type": "list", "elements": "str", "default": []},
     "claims": {"type": "dict", "default": {}},
     "instance": {"type": "dict", "options": INSTANCE},
+    "probe": {"type": "bool", "default": False},
+    "citus_health": {"type": "dict", "options": CONNECTION},
     "sentinel": {"type": "dict", "options": SENTINEL},
     "node": {"type": "dict", "options": NODE},
     "cluster": {"type": "dict", "options": NODES},
@@ -115,6 +121,18 @@ def tables(params, _check):
     return drift(params)
 
 
+def citus_health(params, _check):
+    from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_problems
+
+    return {"health": find_problems({**params, "nodes": []}), "notes": []}
+
+
+def probe(params):
+    from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+
+    return find_problems(params)
+
+
 def units(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.units.drift import drift
 
@@ -128,6 +146,7 @@ PARTS = {
     "node": node,
     "cluster": cluster,
     "tables": tables,
+    "citus_health": citus_health,
     "cache": units,
     "backup": units,
     "node_backup": units,
@@ -146,6 +165,8 @@ def main():
         }
     except RuntimeError as error:
         module.fail_json(msg=with_default("[HOST_OBSERVATION_FAILED]", error))
+    if params["probe"] and not found["instance"].get("may_recover", True):
+        found["instance"]["unavailable"] = probe(params["instance"])
     of_machine = facts.observe(params["packages"], params["files"], params["claims"])
     server = "redis-server" if params["instance"] else "redis-sentinel"
     if server not in of_machine["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):

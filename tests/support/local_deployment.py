@@ -15,6 +15,7 @@ from unittest import mock
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
+from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, inventory, module_args, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
 from local_host import ModuleFailed
@@ -166,6 +167,18 @@ class Deployment:
         errors = [error for instance in self.instances for error in instance.observe()["wrong"]]
         if errors:
             raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
+
+    def health(self, timeout=0):
+        """Return the verdict of the run's final health check: {health: [message]}, with `failed` if it fails the run.
+
+        A run waits up to 30 seconds for transient problems to clear.
+        """
+        names, hosts = ("host", "addresses", "port", "password", "sentinel_password", "deployment"), {}
+        for instance in self.instances if self.variables["redis_mode"] == "standalone" else self.instances[-1:]:
+            arguments = {name: value for name, value in instance.arguments().items() if name in names}
+            result = instance.host.run("redis_health", {**arguments, "timeout": timeout})
+            hosts[instance.name] = {"__redis_verified": result}
+        return health.verdict(hosts, strict=False)
 
     def converge(self):
         """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self.

@@ -21,6 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 # Asked at each node over the connections that Citus itself uses: address, password and certificate are proven with it.
 _QUESTION = """SELECT pg_catalog.json_build_object(
     'extension', (SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'),
+    'read_only', pg_catalog.current_setting('transaction_read_only')::boolean,
     'wal_level', pg_catalog.current_setting('wal_level'))"""
 # Reference tables (t) have a copy everywhere, and local tables (colocation 0) stay where they are.
 _MOVABLE = "p.repmodel <> 't' AND p.colocationid <> 0"
@@ -125,7 +126,13 @@ def _answer(success, result) -> Answer:
     if not success:
         return {"ok": success, "message": " ".join(result.split()), "extension": None, "wal_level": None}
     found = json.loads(result)
-    return {"ok": success, "message": "", "extension": found["extension"], "wal_level": found["wal_level"]}
+    return {
+        "ok": success,
+        "message": "",
+        "extension": found["extension"],
+        "wal_level": found["wal_level"],
+        "read_only": found["read_only"],
+    }
 
 
 def shards(connection, known, sizes) -> dict[str, Shards]:

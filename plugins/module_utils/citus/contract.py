@@ -21,7 +21,11 @@ class NodeState(typing.TypedDict):
     takes: bool
 
 
-class Answer(typing.TypedDict):
+class _Reachable(typing.TypedDict, total=False):
+    read_only: bool
+
+
+class Answer(_Reachable):
     ok: bool
     message: str
     extension: str | None

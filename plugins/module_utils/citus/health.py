@@ -1,7 +1,12 @@
 """What is not whole of a Citus cluster, as its coordinator sees it, and the connections that its nodes live on."""
 
+import contextlib
+import typing
+
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 
 
 def health(have: Cluster, hosts) -> list[str]:
@@ -10,12 +15,28 @@ def health(have: Cluster, hosts) -> list[str]:
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
-            found.append(f"[CITUS_NODE_UNREACHABLE] {name} does not answer the coordinator ({answer['message']})")
+            found.append(f"[CITUS_NODE_UNREACHABLE] {name} is unreachable ({answer['message']})")
         elif not node["active"]:
             found.append(f"[CITUS_NODE_INACTIVE] {name} is inactive: nothing is asked of its shards")
+        elif answer.get("read_only"):
+            found.append(
+                f"[CITUS_NODE_READ_ONLY] {name} rejects writes: it is in recovery or has default_transaction_read_only"
+            )
         elif not node["synced"]:
             found.append(f"[CITUS_METADATA_NOT_SYNCED] {name} has not got the metadata: it takes no queries")
     return found
+
+
+def find_problems(params) -> list[str]:
+    """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
+    hosts = {citus_cluster.endpoint_of(node): node["host"] for node in params["nodes"]}
+    try:
+        with contextlib.closing(citus_sql.connect(params)) as connection:
+            nodes = citus_cluster.nodes(connection)
+            have = {"nodes": nodes, "answers": citus_cluster.answers(connection, nodes)}
+    except (citus_sql.Absent, citus_sql.Error) as error:
+        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {text_of(citus_sql.sentence(error))}"]
+    return health(typing.cast("Cluster", have), hosts)
 
 
 def refused(connection, hosts) -> list[str]:

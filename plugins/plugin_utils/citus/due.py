@@ -1,5 +1,7 @@
 """What a run has to do on a node of Citus, by what the inventory says and what the node has. Pure."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+
 
 def wrongly_held(installed, names, hold):
     """Return those of the packages that are on hold and should not be, or the other way round."""
@@ -39,8 +41,30 @@ def is_due(observed, args):
     return (
         differs
         or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
+        or bool(_problems(observed))
         or _left(node, args["backup"])
     )
+
+
+def first_node(nodes, hosts):
+    """Return the host that checks the cluster's health: the coordinator, or else the first worker among `hosts`."""
+    return next((node["host"] for node in nodes if node["state"] == "present" and node["host"] in hosts), "")
+
+
+def has_lasting_problem(observed):
+    """Whether results of the observe module contain a problem that a run would not repair."""
+    repairable = {"CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"}
+    nodes = [result["node"] for result in observed if "node" in result]
+    if any(
+        node["differs"] or node["tls"]["why"] or not node["database"].get("extensions", {}).get("citus", {}).get("has")
+        for node in nodes
+    ):
+        repairable |= {"CITUS_NODE_UNREACHABLE", "CITUS_NODE_READ_ONLY"}
+    return any(code_of(text) not in repairable for result in observed for text in _problems(result))
+
+
+def _problems(observed):
+    return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
 
 
 def _left(node, unit):

@@ -1,11 +1,17 @@
-"""What is not whole at the end of a run, as sentences: of what each host reported of itself in that run. Pure.
+"""The health verdict of a run, computed from the module results that its hosts have registered. Pure.
 
-A host's `registers` are the results of modules by the name that the roles give them. What was proven after a change
-counts, else what was observed before: nothing has changed since.
+Each host reports its own view, which may be partial or predate a repair, so those reports are warnings. Failures come
+from redis_health and citus_health, which check a whole deployment that was changed or observed to be unavailable.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+import re
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of, with_context
+from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import is_critical
+
+VERIFIED = ("__redis_verified", "__citus_verified")
+# Problems that a failed connection to the inventory's address and port can cause.
+UNREACHABLE = {"REDIS_PRIMARY_UNAVAILABLE", "SENTINEL_NO_QUORUM", "SENTINEL_NO_PRIMARY", "CLUSTER_SLOTS_UNCOVERED"}
 # Registers, and the part of each that has the health; the last that was made comes first.
 INSTANCE = (
     ("__redis_proven", None),
@@ -20,7 +26,12 @@ SENTINEL = (
     ("__redis_observed", "sentinel"),
     ("__observed", "sentinel"),
 )
-CLUSTER = (("__citus_joined", None), ("__citus_observed", "cluster"), ("__observed", "cluster"))
+CLUSTER = (
+    ("__citus_verified", None),
+    ("__citus_joined", None),
+    ("__citus_observed", "cluster"),
+    ("__observed", "cluster"),
+)
 UNITS = (
     (("__cache_installed", None), ("__observed", "cache")),
     (("__redis_backup_installed", None), ("__observed", "backup")),
@@ -28,42 +39,81 @@ UNITS = (
 )
 
 
-def sentences(hosts):
-    """Return the sentences about {host: registers}, each once."""
-    found = []
-    for host, registers in hosts.items():
-        found += _of_instance(host, registers.get("redis_deployment"), _last(registers, INSTANCE))
-        found += _of_sentinel(host, _last(registers, SENTINEL))
-        found += [with_context("Citus", text) for text in _last(registers, CLUSTER) or []]
-        found += [with_context(host, text) for sources in UNITS for text in _last(registers, sources) or []]
-    return list(dict.fromkeys(found))
+def applies_changes(task_vars, tags):
+    """Whether this run executes the tasks with these tags, outside check mode."""
+    selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
+    return (
+        bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
+    )
 
 
-def result(found, strict):
-    """Return what a task says of these sentences: warnings or, where they are to fail the run, its failure."""
-    if not found or not strict:
-        return {"health": found, "warnings": found}
-    lines = [
-        "[HEALTH_CHECK_FAILED] Not everything is whole, and health_strict is set.",
-        *[f"- {text}" for text in found],
+def verdict(hosts, strict):
+    """Return a task result for {host: registers}. It fails on critical problems and, if `strict`, on warnings."""
+    verified = _verified(hosts)
+    failures = [with_context(scope, text) for scope, texts in verified.items() for text in texts if is_critical(text)]
+    failures += _sentinel_only_failures(hosts)
+    warnings = []
+    for scope, message in _reports(hosts):
+        if code_of(message) == "SENTINEL_NO_QUORUM":
+            warnings.append(with_context(scope, f"[SENTINEL_ISOLATED] {text_of(message)}"))
+        elif scope not in verified or not is_critical(message):
+            warnings.append(with_context(scope, message))
+    found = list(dict.fromkeys(failures + warnings))
+    failures = found if strict else failures
+    result = {"health": found, "warnings": [text for text in found if text not in failures]}
+    if not failures:
+        return result
+    reason = "problems, and health_strict is set" if strict else "critical problems"
+    heading = f"[HEALTH_CHECK_FAILED] The health check found {reason}. Run playbooks/doctor.yml for remedies."
+    return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
+
+
+def _sentinel_only_failures(hosts):
+    """Return a lost quorum if the run has no Redis instance, from which redis_health could have checked it."""
+    if any(
+        "instance" in (each.get(name) or {}) for each in hosts.values() for name in ("__redis_observed", "__observed")
+    ):
+        return []
+    reports = [with_context(*report) for report in _reports(hosts)]
+    return [text for text in reports if code_of(text) == "SENTINEL_NO_QUORUM"]
+
+
+def _verified(hosts):
+    """Return {scope: problems}. The best view of each deployment counts, because one host may be partitioned."""
+    results = [
+        result for registers in hosts.values() for name in VERIFIED if "scope" in (result := registers.get(name) or {})
     ]
-    return {"failed": True, "health": found, "msg": "\n".join(lines)}
+    views = {result["scope"]: result["health"] for result in sorted(results, key=lambda each: -len(each["health"]))}
+    if _has_postponed_restart(hosts):
+        # A server still listens on its previous port, so only the hosts' own reports show whether it is down.
+        reported = {scope for scope, text in _reports(hosts) if is_critical(text)}
+        for scope in views.keys() - reported:
+            views[scope] = [text for text in views[scope] if code_of(text) not in UNREACHABLE]
+    return views
+
+
+def _has_postponed_restart(hosts):
+    changes = ("__redis_configured", "__redis_sentinel_changed")
+    pending = [
+        text for each in hosts.values() for name in changes for text in (each.get(name) or {}).get("pending", [])
+    ]
+    return any(re.search(r"\b(port|bind)\b", text) for text in pending)
+
+
+def _reports(hosts):
+    """Yield (scope, message) for the latest report of each host."""
+    for host, registers in hosts.items():
+        instance = _last(registers, INSTANCE) or {"deployment": [], "instance": []}
+        deployment = registers.get("redis_deployment")
+        yield from ((f"deployment {deployment}", text) for text in instance["deployment"])
+        yield from ((host, text) for text in instance["instance"])
+        for name, texts in (_last(registers, SENTINEL) or {}).items():
+            yield from ((f"deployment {name}", with_context(host, text)) for text in texts)
+        yield from (("Citus", text) for text in _last(registers, CLUSTER) or [])
+        yield from ((host, text) for sources in UNITS for text in _last(registers, sources) or [])
 
 
 def _last(registers, sources):
     results = (registers.get(name) or {} for name, _part in sources)
     parts = [result if part is None else result.get(part) or {} for result, (_name, part) in zip(results, sources)]
     return next((part["health"] for part in parts if "health" in part), None)
-
-
-def _of_instance(host, deployment, health):
-    if not health:
-        return []
-    whole = [with_context(f"deployment {deployment}", text) for text in health["deployment"]]
-    return whole + [with_context(host, text) for text in health["instance"]]
-
-
-def _of_sentinel(host, health):
-    return [
-        with_context(f"deployment {name}: {host}", text) for name, texts in (health or {}).items() for text in texts
-    ]

@@ -4,6 +4,11 @@ A deployment goes on as a whole: a restart is gated by all of it. So does a mach
 packages of all. A host that has told nothing goes on; what it lacks is told there.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+
+# How long a problem may last before it fails the run. Sentinel needs up to 20 seconds to demote a previous primary.
+SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
+
 
 def due(instances, deployments, observed, clusters=()):
     """Return {instances, sentinels, reached, clusters}: names of hosts, and of the last of deployments.
@@ -20,6 +25,38 @@ def due(instances, deployments, observed, clusters=()):
     of_sentinels |= {each for name in changing & set(watching) for each in watching[name]}
     reached = [name for name, found in observed.items() if "facts" in (found or {})]
     return {"instances": sorted(differ), "sentinels": sorted(of_sentinels), "reached": reached, "clusters": [*clusters]}
+
+
+def select_verifiers(deployments, observed, changing, applies):
+    """Return {host: timeout in seconds} for the hosts that check availability at the end of the run.
+
+    `changing` is the result of due(). If the run applies no changes (check mode, tags), a deployment is checked only
+    if it is unavailable and no pending change could repair it.
+    """
+    verifiers = {}
+    for name, deployment in deployments.items():
+        members, sentinels = ({node["host"] for node in deployment[kind]} for kind in ("nodes", "sentinels"))
+        results = {host: result for host, result in observed.items() if host in members | sentinels}
+        is_linked = modes.of_deployment(deployment).linked
+        if is_linked and not all(results.values()):
+            continue  # With `serial`, the last batch checks the deployment.
+        instances = {
+            host: each["instance"] for host, each in results.items() if host in members and "instance" in (each or {})
+        }
+        is_unavailable = any(each.get("unavailable") for each in instances.values())
+        may_recover = (
+            name in changing["clusters"]
+            or any(each.get("may_recover", True) for each in instances.values())
+            or any(
+                (each or {}).get("due", {}).get(part) for each in results.values() for part in ("sentinel", "firewall")
+            )
+        )
+        changes = members & set(changing["instances"]) or sentinels & set(changing["sentinels"])
+        if (applies and changes) or (is_unavailable and not may_recover):
+            hosts = list(instances)[-1:] if is_linked and not is_unavailable else list(instances)
+            seconds = SECONDS_UNCHANGED if is_unavailable and not may_recover else SECONDS_AFTER_CHANGE
+            verifiers.update(dict.fromkeys(hosts, seconds))
+    return verifiers
 
 
 def _is_due(found, part):

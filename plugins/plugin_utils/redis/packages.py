@@ -32,7 +32,7 @@ def are_due(observed, args):
 
 def instance_is_due(observed, args):
     """Whether a run has something to do for an instance; `args` is as for `are_due`."""
-    return observed["instance"]["differs"] or are_due(observed, args)
+    return observed["instance"]["differs"] or bool(observed["instance"].get("unavailable")) or are_due(observed, args)
 
 
 def sentinel_is_due(observed, args):

@@ -38,3 +38,6 @@
 - name: Back the node up
   ansible.builtin.import_tasks: backup.yml
   tags: [citus, citus_backup]
+
+- name: Check the health of the cluster
+  ansible.builtin.import_tasks: health.yml

@@ -13,5 +13,6 @@
     names: "{{ __citus_validate_target | default('') }}"
     machines: true
     upgrading: "{{ __citus_upgrading | default(false) }}"
+  register: __citus_validated
   run_once: true
   check_mode: false

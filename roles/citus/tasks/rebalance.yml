@@ -18,3 +18,8 @@
     seconds: "{{ citus_move_seconds }}"
   when: __citus_is_coordinator
   tags: [citus, citus_rebalance]
+
+- name: Check the health of the cluster
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __citus_verifies: "{{ __citus_observes_cluster and not citus_rebalance_stop | default(false) | bool }}"

@@ -22,3 +22,8 @@
   when: >-
     __citus_state == 'absent' and citus_remove_data | default(false) | bool and __citus_coordinator.host in ansible_play_hosts
   tags: [citus, citus_remove]
+
+- name: Check the health of the cluster
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __citus_verifies: "{{ __citus_observes_cluster }}"

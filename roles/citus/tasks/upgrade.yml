@@ -69,3 +69,8 @@
   ansible.builtin.import_tasks: versions.yml
   when: not ansible_check_mode
   tags: [citus, citus_upgrade]
+
+- name: Check the health of the cluster
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __citus_verifies: "{{ __citus_observes_cluster }}"

@@ -32,16 +32,10 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [redis, redis_configure]
 
-# it costs no worker, where a task that is skipped costs one a host
-- name: Leave where an instance of its own waits for no restart
-  ansible.builtin.meta: end_role
-  when: not __redis_is_linked and __redis_configured.pending | default([]) == []
-  tags: [redis, redis_configure]
-
 - name: Restart where a change needs it, and prove the deployment
   ansible.builtin.include_tasks:
     file: settle.yml
     apply:
       tags: [redis, redis_configure]
-  when: __redis_settles
+  when: (__redis_is_linked or __redis_configured.pending | default([]) != []) and __redis_settles
   tags: [redis, redis_configure]

@@ -25,3 +25,10 @@
     __redis_failover_vars: "{{ hostvars[__redis_failover_host] }}"
   run_once: true
   delegate_to: "{{ __redis_failover_host }}"
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_verifies: >-
+      {{ redis_deployment == redis_failover
+         and inventory_hostname == redis_failover_to | default(__redis_cluster_host, true) }}

@@ -17,3 +17,9 @@
     stop: "{{ redis_rebalance_stop | default(false) }}"
   when: redis_deployment == redis_rebalance and __redis_makes_cluster
   tags: [redis, redis_rebalance]
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_verifies: >-
+      {{ redis_deployment == redis_rebalance and __redis_makes_cluster and not redis_rebalance_stop | default(false) | bool }}

@@ -73,3 +73,10 @@
         sentinel: __redis_sentinel_args
       when: inventory_hostname in __redis_check.sentinels
       throttle: 1
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_verifies: >-
+      {{ __redis_has_instance and inventory_hostname == __redis_cluster_host
+         and redis_deployment in __redis_check.leaving.instances | map('extract', hostvars, 'redis_deployment') }}

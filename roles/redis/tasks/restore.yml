@@ -53,3 +53,9 @@
     quiet: true
   run_once: true
   tags: [redis, redis_restore]
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_verifies: >-
+      {{ __redis_restored is changed }}

@@ -14,3 +14,9 @@
       {{ __redis_restart_deployment.nodes | map(attribute='host') | intersect(ansible_play_hosts_all) | list }}
     __redis_restart_deployment: "{{ __redis_check.deployments[redis_restart] }}"
   tags: [redis, redis_restart]
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_verifies: >-
+      {{ redis_deployment == redis_restart }}

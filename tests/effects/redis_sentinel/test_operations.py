@@ -247,4 +247,4 @@ def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, se
         faults.heal(isolated)
     assert run.changed == 0, run.output
     for name in deployments:
-        assert Message("SENTINEL_NO_QUORUM", name, isolated.name) in run.messages
+        assert Message("SENTINEL_ISOLATED", name, isolated.name) in run.messages

@@ -6,7 +6,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.due import has_lasting_problem
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import select_verifiers
 from messages import Message, raises
 
 NODES = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate("abc", 1)]
@@ -168,16 +170,81 @@ def test_what_was_proven_counts_before_what_was_observed_and_each_sentence_stand
         },
         "e": {},
     }
-    assert health.sentences(hosts) == [
+    assert health.verdict(hosts, strict=False)["warnings"] == [
         Message("REDIS_REPLICA_LINK_DOWN", "cache", "c"),
-        Message("SENTINEL_NO_QUORUM", "cache", "c", "NOQUORUM"),
+        Message("SENTINEL_ISOLATED", "cache", "c", "NOQUORUM"),
         Message("CITUS_NODE_INACTIVE", "w3"),
         Message("UNIT_NOT_RUNNING", "d", "u"),
     ]
 
 
-def test_what_is_not_whole_fails_a_run_only_where_it_is_asked_to():
-    assert health.result([], strict=True) == health.result([], strict=False) == {"health": [], "warnings": []}
-    assert health.result(["a", "b"], strict=False) == {"health": ["a", "b"], "warnings": ["a", "b"]}
-    failure = Message("HEALTH_CHECK_FAILED", "health_strict", "- a - b")
-    assert health.result(["a", "b"], strict=True) == {"failed": True, "health": ["a", "b"], "msg": failure}
+NO_QUORUM, NO_PRIMARY, FULL = "[SENTINEL_NO_QUORUM] x", "[REDIS_PRIMARY_UNAVAILABLE] x", "[REDIS_OUT_OF_MEMORY] x"
+
+
+def registers(observed=(), verified=(), pending=()):
+    return {
+        "redis_deployment": "cache",
+        "__redis_observed": {"instance": {"health": {"instance": [], "deployment": list(observed)}}},
+        "__redis_configured": {"pending": list(pending)},
+        "__redis_verified": {"scope": "deployment cache", "health": list(verified)},
+    }
+
+
+@pytest.mark.parametrize(
+    ("hosts", "fails", "fails_if_strict"),
+    [
+        pytest.param([registers()], False, False, id="healthy"),
+        pytest.param([registers(["[REDIS_REPLICA_LINK_DOWN] x"])], False, True, id="reduced redundancy"),
+        pytest.param([registers(verified=[NO_QUORUM])], True, True, id="no quorum"),
+        pytest.param([registers([NO_PRIMARY])], False, False, id="repaired by the run"),
+        pytest.param([registers([NO_QUORUM], [NO_QUORUM]), registers()], False, True, id="one host is partitioned"),
+        pytest.param([registers([], [NO_PRIMARY], ["port"])], False, False, id="new port awaits a restart"),
+        pytest.param([registers([], [FULL], ["port"])], True, True, id="full and awaiting a restart"),
+        pytest.param(
+            [{"__redis_observed": {"sentinel": {"health": {"cache": [NO_QUORUM]}}}}],
+            True,
+            True,
+            id="limited to a Sentinel",
+        ),
+    ],
+)
+def test_exit_status(hosts, fails, fails_if_strict):
+    for strict, expected in ((False, fails), (True, fails_if_strict)):
+        result = health.verdict(dict(zip("ab", hosts, strict=False)), strict)
+        assert result.get("failed", False) is expected
+        assert not expected or result["msg"] == Message("HEALTH_CHECK_FAILED", "cache")
+
+
+STEADY, UNAVAILABLE = {"may_recover": False}, {"may_recover": False, "unavailable": [FULL]}
+
+
+@pytest.mark.parametrize(
+    ("instances", "applies", "verifiers"),
+    [
+        pytest.param([STEADY] * 3, True, "", id="unchanged"),
+        pytest.param([STEADY, {"may_recover": True}, STEADY], True, "c", id="changed"),
+        pytest.param([UNAVAILABLE, STEADY, STEADY], True, "abc", id="unavailable"),
+        pytest.param([UNAVAILABLE], False, "a", id="check mode with a limit"),
+        pytest.param([UNAVAILABLE, {"may_recover": True}, STEADY], False, "", id="check mode with a pending repair"),
+        pytest.param([{"may_recover": True}] * 3, False, "", id="check mode on fresh hosts"),
+        pytest.param([UNAVAILABLE, None, None], True, "", id="first batch"),
+    ],
+)
+def test_selects_hosts_for_the_final_check(instances, applies, verifiers):
+    observed = {host: each and {"instance": each} for host, each in zip("abc", instances, strict=False)}
+    changing = {"instances": [] if instances == [STEADY] * 3 else list(observed), "sentinels": [], "clusters": []}
+    assert "".join(select_verifiers({"cache": DEPLOYMENT}, observed, changing, applies)) == verifiers
+
+
+@pytest.mark.parametrize(
+    ("code", "differs", "lasts"),
+    [
+        ("CITUS_NODE_UNREACHABLE", False, True),
+        ("CITUS_NODE_UNREACHABLE", True, False),
+        ("CITUS_NODE_INACTIVE", False, False),
+        ("CITUS_SHARDS_MISSING", True, True),
+    ],
+)
+def test_check_mode_ignores_citus_problems_that_the_run_repairs(code, differs, lasts):
+    node = {"differs": differs, "tls": {"why": ""}, "database": {"extensions": {"citus": {"has": "13.0-1"}}}}
+    assert has_lasting_problem([{"cluster": {"health": [f"[{code}] x"]}}, {"node": node}]) is lasts

@@ -43,6 +43,7 @@ def drift(want: Want) -> dict:
             "differs": bool(steps or moves),
             "notes": notes(want, have),
             "health": health,
+            "may_recover": any(map(redis_health.may_restore_availability, steps)),
             "tls": redis_tls.level(have["running"] or _left_by_a_run(want, have)),
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or moves,

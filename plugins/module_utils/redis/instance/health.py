@@ -1,16 +1,30 @@
 """What is not whole of an instance, a Sentinel, a deployment: pure, from what a run observes anyway."""
 
+import re
+
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import contract as redis_cluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
 # INFO persistence: what the server says of the last time that it wrote its data.
 SAVED = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_last_write_status")
 # What a Sentinel says of a primary that it cannot use (SENTINEL MASTER, flags).
 LOST = ("s_down", "o_down", "disconnected")
+# Directives that decide whether a server is reachable, replicates and accepts writes.
+AVAILABILITY_SETTINGS = re.compile(
+    r"maxmemory(-policy)?$|min-|save|stop-writes|append|dir|dbfilename|bind|port|tls-|protected-mode|requirepass|user "
+    r"|master|primary|repl|slave|cluster-|maxclients|client-output"
+)
+
+
+def may_restore_availability(step: Step) -> bool:
+    """Whether a step could repair an unavailable deployment. Check mode does not fail if one is pending."""
+    if step["do"] == "set":
+        return any(map(AVAILABILITY_SETTINGS.match, step["want"]))
+    return step["do"] != "write" or not step["path"].endswith(".conf")
 
 
 def of_instance(want: Want, have: Have) -> dict[str, list[str]]:
@@ -67,6 +81,6 @@ def of_sentinel(want, have):
         ]
         quorum = have["quorum"].get(name, "")
         found[name] = problems + (
-            [f"[SENTINEL_NO_QUORUM] its Sentinel has no quorum, nobody would fail over ({quorum})"] if quorum else []
+            [f"[SENTINEL_NO_QUORUM] its Sentinel cannot reach a quorum ({quorum})"] if quorum else []
         )
     return {name: problems for name, problems in found.items() if problems}

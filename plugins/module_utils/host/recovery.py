@@ -1,0 +1,11 @@
+"""Distinguish lasting problems from transient states, such as a failover or a replica that reconnects."""
+
+import time
+
+
+def wait_for_recovery(find_problems, seconds):
+    """Poll until `find_problems()` returns nothing or the time is up. Return its last result."""
+    deadline = time.monotonic() + seconds
+    while (problems := find_problems()) and time.monotonic() < deadline:
+        time.sleep(0.5)
+    return problems

@@ -1,0 +1,141 @@
+"""Check from one host whether a whole Redis deployment accepts writes and can fail over. Read-only."""
+
+import contextlib
+import typing
+from concurrent.futures import ThreadPoolExecutor
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, tls, topology, writes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as cluster_observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape, slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import quorum
+
+ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+
+
+class Member(typing.NamedTuple):
+    """An instance: its NodeState, its NodeView in a cluster, and the reasons why it rejects writes as a primary."""
+
+    host: str
+    state: typing.Any
+    view: typing.Any = None
+    write_errors: tuple = ()
+
+
+def find_problems(params) -> list[str]:
+    """Return the critical problems as coded messages. `params` are the options of the redis_health module."""
+    local = {"host": params["host"], "address": connectable(params["addresses"][0]), "port": params["port"]}
+    deployment: typing.Any = params["deployment"] or {"mode": modes.STANDALONE.name, "nodes": [local], "sentinels": []}
+    mode = modes.of_deployment(deployment)
+
+    def query(node):
+        return _query_instance(local if node["host"] == local["host"] else node, params["password"], mode.has_slots)
+
+    with ThreadPoolExecutor(max_workers=16) as pool:
+        replies = pool.map(query, deployment["nodes"])
+        sentinels = list(pool.map(lambda node: _query_sentinel(node, deployment, params), deployment["sentinels"]))
+        members = dict(zip(map(topology.endpoint_of, deployment["nodes"]), replies))
+    if mode.has_slots:
+        return list(_cluster_problems(members))
+    problems = _primary_problems(members)
+    return problems + (_sentinel_problems(deployment, members, sentinels) if sentinels else [])
+
+
+def _query_instance(node, password, has_slots) -> Member:
+    try:
+        client = redis_server.reach(node["address"], node["port"], [password], topology.TIMEOUT)
+        with contextlib.closing(client):
+            info = client.info()
+            state = topology.node_state(info)
+            if state["loading"]:
+                return Member(node["host"], {"answers": False, "why": "loading its data"})
+            errors = tuple(_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
+            return Member(node["host"], state, cluster_observe.view(client, info) if has_slots else None, errors)
+    except ERRORS as error:
+        return Member(node["host"], {"answers": False, "why": str(error)})
+
+
+def _write_errors(host, client, info):
+    settings = pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
+    databases = [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
+    if writes.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
+        yield (
+            f"[REDIS_OUT_OF_MEMORY] {host} rejects writes: it uses {size(info['used_memory'])}, maxmemory is "
+            f"{size(info['maxmemory'])}, and {info['maxmemory_policy']} cannot evict a key. Raise maxmemory."
+        )
+    if writes.is_blocked_by_snapshot(info, settings) or writes.is_blocked_by_aof(info):
+        yield (
+            f"[REDIS_DISK_ERROR] {host} rejects writes (MISCONF) because it cannot save its data. "
+            "Check its log, and the free space and permissions of its data directory."
+        )
+    if writes.has_too_few_replicas(info, settings):
+        yield (
+            f"[REDIS_TOO_FEW_REPLICAS] {host} rejects writes: {info['min_slaves_good_slaves']} replicas are in sync, "
+            f"and min-replicas-to-write is {settings['min-replicas-to-write']}. Start or reconnect the replicas."
+        )
+
+
+def _query_sentinel(node, deployment, params):
+    """Return a SentinelState whose `quorum` is empty if this Sentinel could lead a failover."""
+    name, passwords = deployment["name"], [params["sentinel_password"]]
+    state = topology.observe_sentinel(node, name, passwords)
+    if not state["primary"]:
+        return {**state, "quorum": state.get("why", f"does not monitor {name}")}
+    try:
+        client = redis_server.reach(node["address"], node["port"], passwords, topology.TIMEOUT, sentinel=True)
+        with contextlib.closing(client):
+            return {**state, "quorum": quorum(client, name)}
+    except ERRORS as error:
+        return {**state, "quorum": str(error)}
+
+
+def _primary_problems(members):
+    primaries = [member for member in members.values() if member.state.get("role") == "primary"]
+    if not primaries:
+        states = "; ".join(f"{member.host}: {member.state.get('why', 'replica')}" for member in members.values())
+        return [f"[REDIS_PRIMARY_UNAVAILABLE] no primary is available ({states})"]
+    if len(primaries) > 1:
+        hosts = ", ".join(member.host for member in primaries)
+        return [f"[REDIS_MULTIPLE_PRIMARIES] more than one instance is a primary (split brain): {hosts}"]
+    return list(primaries[0].write_errors)
+
+
+def _sentinel_problems(deployment, members, states):
+    sentinels = {node["host"]: state for node, state in zip(deployment["sentinels"], states)}
+    quorate = {host: state for host, state in sentinels.items() if not state["quorum"]}
+    # CKQUORUM counts only the peers that a Sentinel has discovered, and notices their loss with a delay.
+    if not quorate or 2 * sum(bool(state["primary"]) for state in states) <= len(states):
+        reasons = "; ".join(f"{host}: {state['quorum']}" for host, state in sentinels.items() if state["quorum"])
+        return [f"[SENTINEL_NO_QUORUM] the Sentinels have no quorum, so failover is impossible ({reasons})"]
+    nodes = {endpoint: member.state for endpoint, member in members.items()}
+    decision = topology.decide(deployment, tls.by_one_door({"nodes": nodes, "sentinels": quorate}, deployment))
+    if decision.primary and not all("s_down" in state["flags"] for state in quorate.values()):
+        return []
+    reason = f"they consider {members[decision.primary].host} down" if decision.primary else text_of(decision.why)
+    return [f"[SENTINEL_NO_PRIMARY] the Sentinels cannot direct clients to a working primary: {reason}"]
+
+
+def _cluster_problems(members):
+    running = {member.view["id"]: member for member in members.values() if member.view}
+    views = [member.view for member in running.values()]
+    owners = shape.owners(views)
+    # A node that is not in the inventory counts as available until its peers suspect it.
+    lost = {
+        node_id
+        for view in views
+        for node_id, peer in view["knows"].items()
+        if node_id not in running and (peer["endpoint"] in members or {"fail", "fail?", "noaddr"} & set(peer["flags"]))
+    }
+    uncovered = slots.ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
+    if uncovered:
+        down = "".join(f"; {member.host}: {member.state['why']}" for member in members.values() if not member.view)
+        yield f"[CLUSTER_SLOTS_UNCOVERED] no available primary serves {slots.shown(uncovered)}{down}"
+    for node_id, member in running.items():
+        if not uncovered and not member.view["ok"] and len(member.view["knows"]) > 1:
+            yield f"[CLUSTER_STATE_FAIL] {member.host} rejects all clients (CLUSTERDOWN)"
+        if member.write_errors and node_id in owners:
+            yield from member.write_errors

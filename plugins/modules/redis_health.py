@@ -1,0 +1,57 @@
+#!/usr/bin/python
+"""Check whether a Redis deployment accepts writes and can fail over."""
+
+import os
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_for_recovery
+from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+
+DOCUMENTATION = r"""
+module: redis_health
+short_description: Check whether a Redis deployment accepts writes and can fail over
+description:
+  - Queries all instances and Sentinels of a deployment from one of its hosts. Writes no keys and changes nothing.
+  - Returns problems without failing. M(cistern.core.health) combines the results of all hosts.
+author: Cistern (@cistern)
+version_added: 0.1.0
+options:
+  host: {description: Inventory name of the local instance., type: str, required: true}
+  addresses: {description: Addresses of the local instance., type: list, elements: str, required: true}
+  port: {description: Port of the local instance., type: int, required: true}
+  password: {description: Password of the instances., type: str, required: true}
+  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  deployment: {description: "The deployment's C(name), C(mode), C(nodes) and C(sentinels).", type: dict, default: {}}
+  timeout: {description: Seconds to wait for problems to clear., type: int, default: 30}
+"""
+EXAMPLES = r"""
+- name: Check a standalone server
+  cistern.core.redis_health: {host: cache1, addresses: [127.0.0.1], port: 6379, password: "{{ redis_password }}"}
+"""
+RETURN = r"""
+health: {description: Critical problems as coded messages., type: list, elements: str, returned: always}
+scope: {description: The deployment or standalone host that was checked., type: str, returned: always}
+"""
+
+SPEC = {
+    "host": {"type": "str", "required": True},
+    "addresses": {"type": "list", "elements": "str", "required": True},
+    "port": {"type": "int", "required": True},
+    "password": {"type": "str", "required": True, "no_log": True},
+    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "deployment": {"type": "dict", "default": {}},
+    "timeout": {"type": "int", "default": 30},
+}
+
+
+def main():
+    os.umask(0o022)
+    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+    params = module.params
+    problems = wait_for_recovery(lambda: find_problems(params), params["timeout"])
+    scope = f"deployment {params['deployment']['name']}" if params["deployment"] else params["host"]
+    module.exit_json(changed=False, health=problems, scope=scope)
+
+
+if __name__ == "__main__":
+    main()
