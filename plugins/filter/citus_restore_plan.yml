@@ -5,7 +5,7 @@ DOCUMENTATION:
   description: Each node goes to the host that it was backed up on; where the hosts are others, in their order.
   author: Cistern (@cistern)
   version_added: 0.1.0
-  positional: found, nodes, journals, source
+  positional: found, nodes, journals, source, database, confirm
   options:
     _input:
       description: "V(latest), the name of a restore point, a time, or V(former)."
@@ -28,6 +28,14 @@ DOCUMENTATION:
       description: The coordinator whose restore points are meant. Empty is this one, else the only one that there is.
       type: str
       default: ''
+    database:
+      description: The name that confirms a restore to a point at which the data had shrunk sharply.
+      type: str
+      default: ''
+    confirm:
+      description: The value of C(cistern_confirm).
+      type: raw
+      default: []
 EXAMPLES: |
   - name: Show what would be restored
     ansible.builtin.debug:

@@ -7,12 +7,15 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
 DOCUMENTATION = r"""
 module: citus_backup
 short_description: Back up a node of a Citus cluster now, or make a restore point
 description:
   - Starts the unit that a timer starts at other times, and waits until it has ended. One node is backed up at a time.
+  - If O(confirm) names the database, a restore point is accepted as good even if the data has shrunk sharply.
+extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
@@ -38,6 +41,7 @@ SPEC = {
     "state": {"type": "path", "required": True},
     "verb": {"type": "str", "choices": ["full", "differential", "point"], "required": True},
     "name": {"type": "str", "default": ""},
+    **CONFIRM_OPTION,
 }
 SENTENCES = {
     "full": "[BACKUP_CREATE] take a full backup of this node",
@@ -53,11 +57,14 @@ def main():
     if module.check_mode:
         module.exit_json(changed=True, steps=[SENTENCES[params["verb"]]])
     programs = Programs(params["unit"], params["state"], "citus.yml")
+    request = {"name": params["name"], "confirm": [target.strip() for target in params["confirm"]]}
     try:
-        found = programs.run(params["verb"], {"name": params["name"]} if params["name"] else {})
+        found = programs.run(params["verb"], {key: value for key, value in request.items() if value})
     except Refused as error:
         problem = with_context("No backup", with_default("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
+    if found.get("warning"):
+        module.warn(found["warning"])
     module.exit_json(changed=True, steps=[found["text"]])
 
 

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import observe_disk
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
@@ -64,6 +65,7 @@ problem: {description: "Why the phase could not be done, or empty.", type: str, 
 journal: {description: How far a restore is on this node., type: dict, returned: always}
 points: {description: "Restore points, the newest first.", type: list, returned: when observed}
 backups: {description: "The backups of each node, by its stanza.", type: dict, returned: when observed}
+disk: {description: "C(data_dir), C(is_mount) and the C(free) bytes next to it.", type: dict, returned: when observed}
 away: {description: "Why the repository does not tell, or empty.", type: str, returned: when observed}
 """
 
@@ -84,6 +86,7 @@ ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Abs
 def observe(params, programs):
     """Return the journal, and what the repository has, or why nobody can tell; what is on the nodes needs none."""
     found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "away": ""}
+    found["disk"] = observe_disk(params["node"]["data_dir"])
     try:
         listed = programs.run("list", {"source": params["source"]})
     except Refused as error:

@@ -251,6 +251,17 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
             exp_annotations: {values: '<citus><worker1><49.9%>'}
+  - name: 'CitusBackupShrunk: fires while the newest restore point is shrunk'
+    interval: 1m
+    input_series:
+      - {series: 'cistern_citus_backup_point_shrunk_ratio{job="node", instance="db1", deployment="citus"}', values: '0.25x30 0.5x30'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: CitusBackupShrunk
+        exp_alerts:
+          - exp_labels: {deployment: citus, instance: db1, job: node, severity: warning}
+            exp_annotations: {values: '<citus><db1><25%>'}
+      - {eval_time: 32m, alertname: CitusBackupShrunk, exp_alerts: []}
   - name: 'CitusBackupShrunk: half of it, a small one, and the first one'
     interval: 1m
     input_series:

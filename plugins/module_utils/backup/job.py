@@ -117,6 +117,8 @@ def run(verb, main, kind):
         _wait_alone()
     job.result(verb, ok=True, **found)
     print(with_context(job.deployment, found["text"]), flush=True)
+    if found.get("warning"):
+        print(found["warning"], flush=True)
 
 
 def _wait_alone():

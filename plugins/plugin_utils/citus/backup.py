@@ -85,6 +85,8 @@ OPTIONS = (
     ),
     *("exclude", "checksum-page", "resume", "tcp-keep-alive-idle"),
 )
+# The parts of a data directory that belong to PostgreSQL itself.
+REQUIRED_FILES = r"(base|global|PG_VERSION|pg_(?!log\b)\w+)(/|$)"
 # A repository belongs to postgres, which none of these may.
 OF_EVERYBODY = ("/", "/etc", "/media", "/mnt", "/opt", "/srv", "/usr", "/var", "/var/backups", "/var/lib")
 # Within a bucket, or on the host of SFTP.
@@ -175,6 +177,8 @@ def _options(declared):
             yield f"[VAR_UNKNOWN_KEY] options: {name} is not taken{did_you_mean(name, OPTIONS)}"
         elif not _is_plain(value):
             yield f"[BACKUP_OPTION_VALUE_INVALID] options: {name} must be a plain value on one line"
+        elif name == "exclude" and re.match(REQUIRED_FILES, str(value)):
+            yield f"[BACKUP_EXCLUDES_DATA] options: a backup that excludes {value} cannot be restored; remove exclude"
 
 
 def _is_plain(value):

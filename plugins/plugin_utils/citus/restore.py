@@ -5,17 +5,23 @@ backups   {stanza: [{label, at, timeline, lsn, bytes}]}
 nodes     [{host, address, port, coordinates, stanza}], as the inventory has them
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus.reach import backup_for
+from ansible.module_utils.common.validation import check_type_list
+from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.reach import backup_for, find_shrunk_points
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.moments import clock, moment
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, is_open
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.hazards import STEP_HAZARDS
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 LATEST = "latest"
 
 
-def plan(to, found, nodes, journals, source=""):
+def plan(to, found, nodes, journals, source="", database="", confirm=()):
     """Return {errors, point, nodes: {host: Plan}}; `journals` are {host: how far a restore is there}."""
     to = str(to)  # YAML makes a date of a time
     begun = {each["point"] for each in journals.values() if not is_open(each)}
@@ -70,7 +76,24 @@ def plan(to, found, nodes, journals, source=""):
             "stanza": stanza,
             **so_far,
         }
+    want = {"database": database, "confirm": list(map(str, check_type_list(confirm or [])))}
+    errors += _find_refusals(plans, want, found, journals, point["of"])
     return {"errors": errors, "point": point["name"], "nodes": plans}
+
+
+def _find_refusals(plans, want, found, journals, cluster):
+    """Return the messages of the data-safety guard. Nodes that already have the restored data need no disk space."""
+    steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
+    disks = {host: disk for host, disk in found.get("disks", {}).items() if is_open(journals.get(host, {}))}
+    try:
+        safety.guard(steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_shrunk(found, cluster)})
+    except LosesData as refusal:
+        return list(refusal.args)
+    return []
+
+
+def _find_shrunk(found, cluster):
+    return find_shrunk_points([each for each in found["points"] if each["of"] == cluster])[0]
 
 
 def _means(to, begun, points):
@@ -157,7 +180,12 @@ def lines(found):
     """Return the restore points as lines for an operator, the newest first."""
     if found.get("away"):
         return [found["away"]]
-    return [
-        f"{each['name']}  {clock(each['at'])}  {', '.join(node[0] for node in each['nodes'].values())}"
-        for each in reached(found)
-    ] or ["[RESTORE_NO_USABLE_POINTS] there is no restore point that a backup of every node leads to"]
+    shrunk = {cluster: _find_shrunk(found, cluster) for cluster in {each["of"] for each in found["points"]}}
+    return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in reached(found)] or [
+        "[RESTORE_NO_USABLE_POINTS] there is no restore point that a backup of every node leads to"
+    ]
+
+
+def _format_point(point, drop):
+    line = f"{point['name']}  {clock(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
+    return f"{line}  shrunk: {shrink.describe(drop)}" if drop else line

@@ -27,5 +27,6 @@
     state: "{{ __citus_backup_state }}"
     verb: point
     name: "{{ citus_backup_point | default('') }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
   when: __citus_is_coordinator
   tags: [citus, citus_backup]

@@ -42,7 +42,7 @@
 - name: Restore | Refuse what cannot be restored
   ansible.builtin.assert:
     that: __citus_restore_plan.errors == []
-    fail_msg: "{{ __citus_restore_plan.errors | join('\n') }}. Nothing was changed."
+    fail_msg: "{{ __citus_restore_plan.errors | join('\n') }}\nNothing was changed."
     quiet: true
   run_once: true
   tags: [citus, citus_restore]

@@ -1,18 +1,28 @@
 """Backups, restore points and verification of a Citus cluster with a local pgBackRest repository."""
 
+import json
 import multiprocessing
 import os
 from concurrent.futures import ProcessPoolExecutor
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job, point, stanza, take, trial, verify
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
+    job,
+    listing,
+    point,
+    stanza,
+    take,
+    trial,
+    verify,
+)
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
 from local_citus import DATABASE, LocalCitus, node_template
 from local_postgres import OS_USER
 from messages import Message, raises
 
-OPERATIONS = {"stanza": stanza, "full": take, "point": point, "verify": verify}
+OPERATIONS = {"stanza": stanza, "full": take, "differential": take, "point": point, "verify": verify, "list": listing}
+KEEP = {"full": 1}
 
 
 def run_as_server_user(operation, settings, directory):
@@ -39,11 +49,17 @@ def run_job(cluster, node, operation):
         "coordinator": cluster.coordinator.inventory_entry(),
         "nodes": [{**each.inventory_entry(), "stanza": each.name} for each in cluster.nodes],
         "shown": str(repository_of(cluster)),
+        "keep": KEEP,
         "pause_workers": False,
         "metrics": "",
     }
     with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
         return pool.submit(run_as_server_user, operation, settings, str(node.directory)).result()
+
+
+def create_point(cluster, **request):
+    (cluster.coordinator.directory / "request.json").write_text(json.dumps(request))
+    return run_job(cluster, cluster.coordinator, "point")
 
 
 def repository_of(cluster):
@@ -54,6 +70,7 @@ def enable_archiving(cluster, node):
     declared = {
         "repository": {"type": "posix", "path": str(repository_of(cluster))},
         "password": "repository-password",
+        "keep": KEEP,
         "options": {"compress-level": 1, "job-retry": 0, "spool-path": str(node.directory / "spool")},
     }
     paths = {"data_dir": node.data_dir, "socket_dir": node.socket_dir, "lock_dir": node.directory / "locks"}
@@ -84,7 +101,7 @@ def test_verification_replays_wal_exactly_to_restore_point(cluster):
     coordinator = cluster.coordinator
     coordinator.sql("CREATE TABLE events AS SELECT generate_series(1, 1234) AS id")
     name = run_job(cluster, coordinator, "point")["name"]
-    coordinator.sql("DELETE FROM events")
+    coordinator.sql("DELETE FROM events WHERE id > 1000")
     # This job switches to a new WAL segment and waits until the deletion is archived.
     run_job(cluster, coordinator, "stanza")
     assert run_job(cluster, coordinator, "verify")["text"] == Message("BACKUP_VERIFY", name, 1234)
@@ -104,3 +121,19 @@ def test_verification_detects_flipped_bit_until_next_backup(cluster):
     label = run_job(cluster, worker, "full")["label"]
     run_job(cluster, cluster.coordinator, "point")
     assert run_job(cluster, worker, "verify")["text"] == Message("BACKUP_VERIFY", label)
+
+
+def test_retention_keeps_last_point_before_data_was_emptied(cluster):
+    coordinator, [worker] = cluster.coordinator, cluster.workers
+    coordinator.sql("CREATE TABLE history (id int); SELECT create_distributed_table('history', 'id', shard_count => 2)")
+    coordinator.sql("INSERT INTO history SELECT generate_series(1, 50000)")
+    create_point(cluster, name="good")
+    coordinator.sql("TRUNCATE history")
+    run_job(cluster, worker, "full")
+    emptied = create_point(cluster, name="emptied")
+    run_job(cluster, worker, "differential")
+    repository = run_job(cluster, coordinator, "list")
+    assert "good" in [each["name"] for each in restore.reached(repository)]
+    assert [each["type"] for each in repository["backups"][worker.name]] == ["full", "full", "diff"]
+    assert emptied["warning"] == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
+    assert not create_point(cluster, name="accepted", confirm=[DATABASE])["warning"]

@@ -42,6 +42,7 @@ def test_each_metric_is_reported():
         "point_timestamp_seconds": NOON + 180,
         "point_run_timestamp_seconds": NOON + 180,
         "point_success": 1,
+        "point_shrunk_ratio": 1,
         **PERIODS,
     }
     assert set(known(FACTS)) == set(metrics.METRICS)

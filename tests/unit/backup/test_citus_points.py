@@ -31,6 +31,8 @@ class Cluster:
         self.done, self.waits, self.busy = [], [], 0
 
     def on_all(self, _connection, command):
+        if command == point.SIZES:
+            return {where: (group, [8192, 1]) for where, group in self.nodes.items()}
         name = {point.BEFORE: "look", point.SWITCH: "switch", point.WAITS: "wait"}[command]
         self.done.append(name)
         values = {
@@ -55,7 +57,8 @@ class Cluster:
 
 
 @pytest.fixture
-def cluster(monkeypatch):
+def cluster(monkeypatch, tmp_path):
+    (tmp_path / "data").mkdir()
     found = Cluster(ONE, TWO)
     workers = [{"nodename": TWO, "nodeport": 5432}]
     for where, name, stand_in in (
@@ -149,7 +152,7 @@ def test_a_name_that_nobody_could_restore_to_is_refused(tmp_path, cluster, name)
 
 def test_a_name_is_used_once(tmp_path, cluster):
     """A restore would end at the first one."""
-    job = Job(tmp_path, Repository("db1", stanza("db1", {**FULL, "annotation": {"point.noon": "{}"}})))
+    job = Job(tmp_path, Repository("db1", stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
     for name in ("noon", "x" * 63):
         cluster.done = []
         ask(job, name=name)

@@ -3,7 +3,7 @@
 import contextlib
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import check, nodes, stanza, take
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import check, nodes, retention, stanza, take
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import (
     BackupFailed,
     Damaged,
@@ -30,6 +30,7 @@ def failure(code):
 def alone(monkeypatch):
     """No other node is backed up."""
     monkeypatch.setattr(nodes, "alone", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(retention, "_read_required", lambda _job: [])
 
 
 def commands(job):
@@ -85,7 +86,7 @@ def test_backups_of_another_cluster_are_no_place_unless_they_were_restored(tmp_p
 def test_a_backup_is_taken_and_told(tmp_path, verb, kind):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), verb)
     found = take.main(job)
-    assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}")
+    assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}", "--no-expire-auto")
     assert found["label"] == FULL["label"] and found["text"] == Message("BACKUP_CREATE", "db1", 22, "20261128-120000F")
     assert job.remembered()["run"]["ok"] is True
 
@@ -137,7 +138,7 @@ def test_wal_that_arrives_is_reported(tmp_path):
 def test_the_first_backup_is_taken_by_the_check(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
     check.main(job)
-    assert job.pgbackrest.calls == [("check",), ("backup", "--type=full")]
+    assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
 
 
 def test_a_first_backup_that_was_taken_meanwhile_is_enough(tmp_path, monkeypatch):
@@ -160,3 +161,12 @@ def test_wal_that_does_not_arrive_is_reported(tmp_path, error):
         check.main(job)
     facts = job.remembered()
     assert (facts["check"]["ok"], facts["reachable"]) == (False, error is not AWAY)
+
+
+@pytest.mark.parametrize(("point_at", "full", "differential"), [(1, 3, 5), (2, 3, 4), (3, 2, 3), (5, 1, 2)])
+def test_retention_extends_to_the_backup_of_a_required_point(point_at, full, differential):
+    kinds = ("full", "diff", "full", "full", "diff")
+    backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
+    point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}
+    options = retention.retention_options({"full": 1, "differential": 2}, backups, [point], "db1")
+    assert options == [f"--repo1-retention-full={full}", f"--repo1-retention-diff={differential}"]

@@ -1,10 +1,9 @@
 """What a restore does on a node, in each phase, and after a run that was killed: with folders, a unit and programs."""
 
 import shutil
-import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from messages import Message, raises
 from restored_nodes import PLAN, Node
@@ -150,22 +149,6 @@ def test_what_was_fetched_for_another_point_is_thrown_away(node, point):
     assert node.has() == ("noon", ["morning", "now"])
     node.go("fetch", point=point)
     assert node.has() == ("noon", ["evening", "now"] if point == "evening" else ["now"])
-
-
-def test_without_room_nothing_is_begun(node, monkeypatch):
-    free = [apply.SPARE + PLAN["bytes"] - 1, apply.SPARE + PLAN["bytes"]]
-    monkeypatch.setattr(apply.shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
-    with raises(Refused, "RESTORE_NO_SPACE"):
-        node.go("fetch")
-    assert node.requests == [] and node.has() == ("now", [])
-    node.go("fetch")
-
-
-def test_a_folder_that_cannot_be_renamed_is_refused(node, monkeypatch):
-    monkeypatch.setattr(apply.os.path, "ismount", lambda path: path == str(node.data))
-    with raises(Refused, "RESTORE_DATA_DIR_IS_MOUNT"):
-        node.go("fetch")
-    assert node.requests == []
 
 
 def test_clients_stay_in_where_backups_cannot_go_on(node):

@@ -115,6 +115,34 @@ def test_every_node_is_told_whether_a_restore_goes_on(journals, goes_on, let_in)
     assert {(plan["goes_on"], plan["let_in"]) for plan in found.values()} == {(goes_on, let_in)} and len(found) == 3
 
 
+@pytest.mark.parametrize(
+    ("disk", "errors"),
+    [
+        ({}, []),
+        ({"free": (1 << 30) + 8}, [Message("RESTORE_NO_SPACE", "db2", "/srv/citus")]),
+        ({"is_mount": True}, [Message("RESTORE_DATA_DIR_IS_MOUNT", "db2", "/srv/citus")]),
+    ],
+)
+def test_refuses_unsuitable_disk_despite_confirmation(disk, errors):
+    arguments = made({})
+    arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
+    assert restore.plan(*arguments, "chat", "chat,db2")["errors"] == errors
+
+
+@pytest.mark.parametrize(
+    ("db2", "db3", "is_shrunk"),
+    [([0, 0], [0, 0], True), ([0, 16], [10**7, 16], True), ([0, 0], [2 * 10**7, 32], False)],
+    ids=["dropped", "one node emptied", "one node drained"],
+)
+def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
+    before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
+    arguments = made({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
+    refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
+    assert restore.plan(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
+    assert restore.plan(*arguments, "chat", "db1, chat")["errors"] == []
+    assert ("noon" in restore.lines(arguments[1])[0]) == is_shrunk
+
+
 # -- what an operator reads
 
 

@@ -6,8 +6,9 @@ import os
 
 from ...host import atomic
 from ..pgbackrest import PgBackRest
-from .point import PREFIX
 
+# Of the annotations that record restore points.
+PREFIX = "point."
 # A unit has a /tmp of its own. The settings name the other files there.
 SOURCE = "/tmp/source"
 

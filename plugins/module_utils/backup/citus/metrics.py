@@ -1,6 +1,7 @@
 """What is reported of the backups of a node: what its stanza has, and how the last runs ended."""
 
 from ...host import atomic
+from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import exposition, period
 
@@ -26,6 +27,7 @@ METRICS = {
     "point_timestamp_seconds": "When the newest restore point of the cluster was made; 0 is never.",
     "point_run_timestamp_seconds": "When a restore point was last tried.",
     "point_success": "Whether the last restore point could be made.",
+    "point_shrunk_ratio": "Fraction of the data left in the newest restore point after a sharp shrink; otherwise 1.",
     "point_period_seconds": "How long it is from one restore point to the next by its schedule.",
 }
 
@@ -84,5 +86,6 @@ def values(facts, periods, coordinates):
         "point_timestamp_seconds": point.get("made", 0) if coordinates else None,
         "point_run_timestamp_seconds": point.get("at") if coordinates else None,
         "point_success": int(point.get("ok", True)) if coordinates else None,
+        "point_shrunk_ratio": shrink.ratio(point.get("drop")) if coordinates else None,
         **periods,
     }

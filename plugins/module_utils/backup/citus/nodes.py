@@ -35,17 +35,20 @@ def connect(local, address, port, database):
     )
 
 
+def connect_coordinator(job, local):
+    """Return a connection to the coordinator, which is `local` on the coordinator itself."""
+    if job.coordinates:
+        return local
+    return connect(local, job.coordinator["address"], job.coordinator["port"], job.deployment)
+
+
 @contextlib.contextmanager
 def alone(job):
     """Wait until no other node is backed up, on the coordinator's word, and give '' or why nobody could be asked."""
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())
         try:
-            coordinator = (
-                local
-                if job.coordinates
-                else connect(local, job.coordinator["address"], job.coordinator["port"], job.deployment)
-            )
+            coordinator = connect_coordinator(job, local)
             stack.callback(coordinator.close)
             coordinator.autocommit = True
             _wait_alone(coordinator)

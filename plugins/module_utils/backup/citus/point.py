@@ -12,9 +12,9 @@ import time
 from ...citus import client
 from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
-from . import metrics, nodes
+from . import metrics, nodes, retention
+from .listing import PREFIX
 
-PREFIX = "point."
 # It stands before the = of an annotation, and PostgreSQL takes no longer one.
 NAME = r"(?!(latest|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
 # How long a node may take to put its WAL into the repository.
@@ -23,6 +23,16 @@ ARCHIVE_SECONDS = 900
 BEFORE = """SELECT pg_catalog.json_build_object('timeline', timeline, 'lsn', pg_catalog.pg_current_wal_insert_lsn(),
     'history', pg_catalog.pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true)) FROM
     (SELECT pg_catalog.substr(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 1, 8) AS timeline) AS now"""
+# [bytes in the node's tables, its shard count]. A table emptied by DELETE keeps its size until VACUUM, so skip it.
+# pg_stat_file() takes no lock, unlike pg_relation_size(), but covers only the first segment of 1 GiB.
+SIZES = """SELECT pg_catalog.json_build_array(
+    coalesce(pg_catalog.sum(CASE WHEN file.size < 1073741824 THEN file.size
+        ELSE greatest(file.size, c.relpages * 8192::bigint) END), 0),
+    (SELECT pg_catalog.count(*) FROM pg_catalog.pg_dist_placement JOIN pg_catalog.pg_dist_local_group USING (groupid)))
+    FROM pg_catalog.pg_stat_user_tables s JOIN pg_catalog.pg_class t ON t.oid = s.relid
+    JOIN pg_catalog.pg_class c ON c.oid IN (t.oid, t.reltoastrelid),
+    pg_catalog.pg_stat_file(pg_catalog.pg_relation_filepath(c.oid), true) AS file
+    WHERE t.relpersistence = 'p' AND NOT (s.n_live_tup = 0 AND s.n_tup_del >= greatest(t.reltuples, 1))"""
 SWITCH = "SELECT pg_catalog.to_json(pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal()))"
 # The oldest segment that waits for the repository.
 WAITS = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(name, 24)), ''))
@@ -32,7 +42,8 @@ WAITS = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(nam
 def main(job):
     with job.locked("point.lock"):
         at = time.time()
-        given = job.request().get("name")
+        request = job.request()
+        given = request.get("name")
         name = given or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
         _is_new(job, name)
         try:
@@ -41,12 +52,15 @@ def main(job):
                 job.remember(names=[*job.remembered().get("names", []), name])
             with job.database() as connection:
                 record = make(job, connection, name, at)
+            if job.deployment in request.get("confirm", ()):
+                record["accepted"] = True
             job.remember(points={**job.remembered().get("points", {}), name: record})
             noted = annotate(job)
+            drop = retention.publish(job)
         except (BackupFailed, OSError):
             metrics.report(job, point={"ok": False, "at": at})
             raise
-        metrics.report(job, point={"ok": True, "at": at, "made": at, "name": name})
+        metrics.report(job, point={"ok": True, "at": at, "made": at, "name": name, "drop": drop})
     seconds = time.time() - at
     later = (
         "" if noted else "; [BACKUP_POINT_LISTING_DEFERRED] it is listed when the backup has ended that is being taken"
@@ -57,6 +71,7 @@ def main(job):
             f"s{later}"
         ),
         "name": name,
+        "warning": retention.describe_shrink(job, name, drop) if drop else "",
     }
 
 
@@ -74,7 +89,7 @@ def _is_new(job, name):
 
 
 def make(job, connection, name, at):
-    """Make the point, wait until its WAL is in the repository, and return {at, nodes: {group: [stanza, ...]}}."""
+    """Make the point, wait until its WAL is in the repository, and return {at, sizes, nodes: {group: [...]}}."""
     client.run(connection, "SET lock_timeout = '2s'")
     before = nodes.on_all(connection, BEFORE)
     stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
@@ -85,9 +100,12 @@ def make(job, connection, name, at):
             "it has no backup"
         )
     nodes.patiently(lambda: _create(job, connection, name))
+    # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
+    sizes = nodes.on_all(connection, SIZES)
     _wait_archived(connection, nodes.on_all(connection, SWITCH))
     return {
         "at": round(at),
+        "sizes": {stanzas[each]: size for each, (_group, size) in sizes.items() if each in before},
         "nodes": {
             str(group): [stanzas[each], int(found["timeline"], 16), found["lsn"], ancestry(found["history"] or "")]
             for each, (group, found) in before.items()

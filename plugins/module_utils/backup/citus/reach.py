@@ -1,5 +1,7 @@
 """Which backup of a node leads to a restore point. Pure."""
 
+from .. import shrink
+
 # The clocks of two nodes may differ by this.
 CLOCK_SECONDS = 600
 
@@ -23,3 +25,15 @@ def backup_for(node, backups, at):
     reach = [each for each in before if position(each["lsn"]) <= until[each["timeline"]]]
     # one with damaged pages is better than none
     return max(reach, key=lambda each: (not each.get("error"), each["at"]), default=None)
+
+
+def find_shrunk_points(points):
+    """Apply shrink.find_shrunk() to the restore points of one cluster, newest first."""
+    return shrink.find_shrunk(points, lambda old, new: shrink.find_drop(_amounts(old), _amounts(new)), "name")
+
+
+def _amounts(point):
+    """A node is compared only while its shard count is unchanged, so that a rebalance is not taken for a loss."""
+    sizes = point.get("sizes", {})
+    by_node = {f"bytes in the {shards} shards of {stanza}": size for stanza, (size, shards) in sizes.items()}
+    return {"bytes": sum(by_node.values()), **by_node} if sizes else {}

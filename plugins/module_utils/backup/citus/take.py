@@ -3,7 +3,7 @@
 import time
 
 from ..errors import BackupFailed, Damaged, NotReachable
-from . import metrics, nodes, point
+from . import metrics, nodes, point, retention
 
 KINDS = {"full": "full", "differential": "diff", "check": "full"}
 
@@ -20,10 +20,11 @@ def take(job):
         with nodes.alone(job) as note:
             began = time.time()
             # without a full one before it, a differential one is full
-            job.pgbackrest.call("backup", f"--type={KINDS[job.verb]}")
+            job.pgbackrest.call("backup", f"--type={KINDS[job.verb]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
                 point.annotate(job)
+        deferred = retention.expire(job)
     except (BackupFailed, OSError) as error:
         metrics.report(job, run={"ok": False, "at": begun, "reachable": not isinstance(error, NotReachable)})
         raise
@@ -36,4 +37,4 @@ def take(job):
             "and has pages whose checksum is wrong: look at the disk of this node"
         )
     text = f"[BACKUP_CREATE] {job.stanza} is backed up, {size}, in {time.time() - began:.1f} s"
-    return {"text": f"{text}; {note}" if note else text, "label": newest["label"] if newest else ""}
+    return {"text": "; ".join(filter(None, (text, note, deferred))), "label": newest["label"] if newest else ""}

@@ -17,8 +17,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
-# What must stay free beside a copy, in bytes.
-SPARE = 1 << 30
 # A server that was stopped in order answers at once; the nodes find each other when all do.
 READY_SECONDS, TOGETHER_SECONDS = 300, 120
 
@@ -65,14 +63,8 @@ class Restore:
             self._begin(state="fetched", point=FORMER, incoming=former)
             return []
         data = self.node["data_dir"].rstrip("/")
-        if os.path.ismount(data):
-            raise Refused(
-                f"[RESTORE_DATA_DIR_IS_MOUNT] {data} is a mount itself, whose place no other folder can take: "
-                "mount the folder above it"
-            )
         if not self._begun():
             self._throw_away()
-            self._room()
             # links within the data will name it for good
             tablespaces = f"{data}.tablespaces-{_stamp()}"
             self._begin(state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces)
@@ -99,16 +91,6 @@ class Restore:
         if not os.path.isdir(former):
             raise Refused("[RESTORE_PREVIOUS_DATA_MISSING] there is no former data beside that of now")
         return former
-
-    def _room(self):
-        beside = os.path.dirname(self.node["data_dir"].rstrip("/"))
-        free = shutil.disk_usage(beside).free
-        if free < self.plan["bytes"] + SPARE:
-            raise Refused(
-                f"[RESTORE_NO_SPACE] {beside} has {free >> 20} MiB free, "
-                f"and the restored data takes {self.plan['bytes'] >> 20} MiB"
-                " beside that of now: make room first"
-            )
 
     def _throw_away(self):
         """Remove what a restore to another point has left that had not replaced anything."""

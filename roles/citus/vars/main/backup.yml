@@ -50,6 +50,7 @@ __citus_backup_job:
   differential: "{{ __citus_backup.differential }}"
   restore_point: "{{ __citus_backup.restore_point }}"
   verify: "{{ __citus_backup.verify }}"
+  keep: "{{ __citus_backup.keep }}"
   pause_workers: "{{ __citus_backup.pause_workers | bool }}"
   metrics: "{{ __citus_backup_metrics ~ '/' ~ __citus_backup_unit ~ '.prom' if __citus_backup_is_monitored else '' }}"
 

@@ -48,14 +48,15 @@ __citus_restore_hosts: "{{ __citus_present | map(attribute='host') | list }}"
 __citus_restore_answers: "{{ __citus_restore_hosts | map('extract', hostvars) | map(attribute='__citus_restore_observed') | list }}"
 __citus_restore_found:
   points: "{{ hostvars[__citus_coordinator.host].__citus_restore_observed.points }}"
-  away: "{{ hostvars[__citus_coordinator.host].__citus_restore_observed.away }}"
+  away: "{{ __citus_restore_answers | map(attribute='away') | select | unique | join('; ') }}"
+  disks: "{{ dict(__citus_restore_hosts | zip(__citus_restore_answers | map(attribute='disk'))) }}"
   backups: "{{ __citus_restore_answers | map(attribute='backups') | list | combine }}"
 __citus_restore_journals: "{{ dict(__citus_restore_hosts | zip(__citus_restore_answers | map(attribute='journal'))) }}"
 # whether the data is still that of before
 __citus_restore_serves: "{{ __citus_restore_journals[inventory_hostname].state | default('') not in ['closed', 'replaced'] }}"
 __citus_restore_plan: >-
   {{ citus_restore_to | cistern.core.citus_restore_plan(__citus_restore_found, __citus_restore_nodes, __citus_restore_journals,
-                                                        citus_restore_source | default('')) }}
+                                                        citus_restore_source | default(''), citus_database, cistern_confirm | default([])) }}
 __citus_restore_nodes: >-
   {{ __citus_backup_nodes | map('combine', {'coordinates': false}) | rejectattr('host', 'equalto', __citus_coordinator.host) | list
      + (__citus_backup_nodes | selectattr('host', 'equalto', __citus_coordinator.host) | map('combine', {'coordinates': true}) | list) }}

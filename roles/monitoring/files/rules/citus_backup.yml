@@ -103,11 +103,12 @@ groups:
           cistern_citus_backup_bytes
           / (cistern_citus_backup_previous_bytes >= on () group_left () cistern:threshold:backup_shrunk_bytes)
           < on () group_left () cistern:threshold:backup_shrunk_share
+          or cistern_citus_backup_point_shrunk_ratio < on () group_left () cistern:threshold:backup_shrunk_share
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: >-
             The newest backup of {{ $labels.deployment }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} of the bytes of
-            the one before it.
-          description: Rows were deleted, or shards have moved to another node. Older backups have them until they are forgotten by the rules of keep.
+            an earlier one.
+          description: Rows were deleted, or shards have moved to another node. After a deletion, backups stop expiring until you restore or confirm it.
           runbook_url: docs/alerts/CitusBackupShrunk.md

@@ -1,0 +1,73 @@
+"""Expire a node's backups without breaking the newest restore point or the last one before a sharp shrink.
+
+pgBackRest counts each node's backups separately, but a restore needs all nodes. The coordinator therefore publishes the
+required restore points in its data directory. Workers read them over SQL, because they may not share its repository.
+"""
+
+import contextlib
+import json
+import os
+
+from ...citus import client
+from ...host import atomic
+from .. import shrink
+from . import listing, nodes
+from .reach import backup_for, find_shrunk_points
+
+REQUIRED_POINTS = "cistern_required_points.json"
+
+
+def publish(job):
+    """Write the required restore points on the coordinator. Return the drop of the newest point, or None."""
+    listed = [each for each in listing.points(job.pgbackrest.info()) if each["of"] == job.stanza]
+    unlisted = [{"name": name, **record} for name, record in job.remembered().get("points", {}).items()]
+    points = sorted([*listed, *unlisted], key=lambda each: each["at"], reverse=True)
+    if not points:
+        return None
+    shrunk, protected = find_shrunk_points(points)
+    required = [each for each in points if each["name"] in protected or each in (points[0], *listed[:1])]
+    atomic.write(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
+    return shrunk.get(points[0]["name"])
+
+
+def describe_shrink(job, name, drop):
+    return (
+        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe(drop)}. Backups and WAL from {drop['from']} "
+        "onwards do not expire. If the deletion was intended, run playbooks/citus_backup.yml "
+        f"-e citus_backup_now={job.deployment} -e cistern_confirm={job.deployment}"
+    )
+
+
+def expire(job):
+    """Apply `keep` to this node. Return a message if that has to wait, otherwise ''."""
+    required = _read_required(job)
+    if not required:
+        return "[BACKUP_EXPIRY_DEFERRED] no backup expires until the coordinator reports a restore point"
+    backups = listing.backups(job.pgbackrest.info()).get(job.stanza, [])
+    job.pgbackrest.call("expire", *retention_options(job.keep, backups, required, job.stanza))
+    return ""
+
+
+def retention_options(keep, backups, required, stanza):
+    """Return options that raise `keep` far enough for the required points. `backups` are ordered oldest first."""
+    full, differential = int(keep["full"]), int(keep.get("differential", 0))
+    for point in required:
+        for node in point["nodes"].values():
+            # A reinstalled node repeats timelines and LSNs, so prefer backups that clearly precede the point.
+            earlier = [each for each in backups if each["at"] <= point["at"]]
+            base = backup_for(node, earlier, point["at"]) or backup_for(node, backups, point["at"])
+            if base and node[0] == stanza:
+                later = backups[backups.index(base) + 1 :]
+                full = max(full, 1 + sum(each["type"] == "full" for each in later))
+                # pgBackRest counts full backups as differential ones too.
+                differential = differential and max(differential, 1 + len(later))
+    return [f"--repo1-retention-full={full}", *([f"--repo1-retention-diff={differential}"] if differential else [])]
+
+
+def _read_required(job):
+    with job.database() as local:
+        try:
+            with contextlib.closing(nodes.connect_coordinator(job, local)) as coordinator:
+                return json.loads(client.value(coordinator, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS]))
+        except client.Error:
+            return []

@@ -1,0 +1,19 @@
+"""Observe the file system that receives a node's restored data."""
+
+import contextlib
+import os
+import shutil
+
+
+def observe_disk(data_dir):
+    """Return {data_dir, is_mount, free}. `free` is in bytes and includes the copy left by an interrupted restore."""
+    data_dir = data_dir.rstrip("/")
+    parent = os.path.dirname(data_dir)
+    while not os.path.isdir(parent):
+        parent = os.path.dirname(parent)
+    free = shutil.disk_usage(parent).free
+    for directory, _subdirectories, names in os.walk(f"{data_dir}.restore"):
+        for name in names:
+            with contextlib.suppress(FileNotFoundError):  # Its job may still be running.
+                free += os.lstat(os.path.join(directory, name)).st_size
+    return {"data_dir": data_dir, "is_mount": os.path.ismount(data_dir), "free": free}

@@ -1,0 +1,44 @@
+"""Hazards of the phases of a Citus restore. A step is a node's Plan with its phase in "do" and its "host"."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+
+SPARE_BYTES = 1 << 30
+
+
+def _assess_fetch(step, _want, have):
+    disk = have["disks"].get(step["host"])
+    if not disk:
+        return
+    if disk["is_mount"]:
+        yield Risk(
+            f"[RESTORE_DATA_DIR_IS_MOUNT] {disk['data_dir']} on {step['host']} is a mount point and cannot be renamed.",
+            "Mount the volume on its parent directory",
+        )
+    elif disk["free"] < step["bytes"] + SPARE_BYTES:
+        yield Risk(
+            f"[RESTORE_NO_SPACE] {step['host']} has {disk['free'] >> 20} MiB free next to {disk['data_dir']}, but the "
+            f"restore needs {(step['bytes'] + SPARE_BYTES) >> 20} MiB.",
+            "Free disk space first",
+        )
+
+
+def _assess_replace(step, want, have):
+    drop = have["shrunk"].get(step["point"])
+    if drop and not step["goes_on"]:
+        yield Risk(
+            f"[RESTORE_BACKUP_SHRUNK] Restore point {step['point']} has {drop['after']} {drop['measure']}, down from "
+            f"{drop['before']}.",
+            f"Restore the last point before the drop with -e citus_restore_to={drop['from']} instead.",
+            want["database"],
+        )
+
+
+STEP_HAZARDS = {
+    "observe": HARMLESS,
+    # A full disk would stop the running server.
+    "fetch": Hazard(Effect.BLOCKS_WRITES, _assess_fetch),
+    "close": Hazard(Effect.BLOCKS_WRITES, safeguard="Clients are admitted again after success and after a rollback."),
+    "replace": Hazard(Effect.DESTROYS_DATA, _assess_replace, "The previous data directory is kept."),
+    "prove": HARMLESS,
+    "finish": HARMLESS,
+}
