@@ -76,6 +76,7 @@ nav:
       - Each alert: [alerts/*]
   - When something is wrong:
       - doctor.md
+      - locking.md
       - troubleshooting.md
   - Day-2 verbs:
       - redis-failover.md

@@ -36,6 +36,15 @@
         rolespec_validate: false
       tags: [always]
 
+- name: Lock the deployments that need changes
+  hosts: "{{ hostvars | default({}) | cistern.core.redis_due(['hosts']) }}"
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Lock the deployments
+      ansible.builtin.include_role: {name: redis, tasks_from: lock, rolespec_validate: false}
+      tags: [always]
+
 - name: Firewall
   ansible.builtin.import_playbook: firewall.yml
   vars: {__firewall_of: [redis, redis_sentinel]}

@@ -107,6 +107,25 @@
       when: "'citus' in groups"
       tags: [always]
 
+- name: Lock the deployments that need changes
+  hosts: "{{ hostvars | default({}) | cistern.core.site_due(['redis', 'redis_sentinel', 'citus'] | select('in', groups) | join(':') or 'all:!all', groups) }}"
+  become: true
+  gather_facts: false
+  tasks:
+    - name: Lock the Redis deployments
+      ansible.builtin.include_role: {name: redis, tasks_from: lock, rolespec_validate: false}
+      vars:
+        __redis_lock_targets: "{{ ansible_play_hosts_all }}"
+      when: "'redis' in groups"
+      run_once: true
+      tags: [always]
+
+    - name: Lock the Citus cluster
+      ansible.builtin.include_role: {name: citus, tasks_from: lock, rolespec_validate: false}
+      when: groups.citus | default([]) | intersect(ansible_play_hosts_all) != []
+      run_once: true
+      tags: [always]
+
 # before a host that joins speaks to the others
 - name: Firewall
   ansible.builtin.import_playbook: firewall.yml

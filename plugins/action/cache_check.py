@@ -38,6 +38,9 @@ class ActionModule(InventoryCheck):
             lambda: {
                 "policies": policies,
                 "instances": {host.name: self._instance(host) for host in hosts},
+                "members": {
+                    name: {"instances": [host.name for host in hosts if host.deployment == name]} for name in policies
+                },
                 "databases": {
                     host.name: cache_warming.database(host.values, cluster)
                     for host in hosts

@@ -84,6 +84,7 @@ class ActionModule(InventoryCheck):
                 ),
                 "deployments": staying["deployments"],
                 "sentinels": redis_deployments.sentinels(staying["deployments"]),
+                "members": redis_deployments.list_members(instances, staying["deployments"]),
                 "leaving": left,
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
@@ -106,7 +107,8 @@ class ActionModule(InventoryCheck):
         observed = {name: found for name, found in self._observed().items() if name in names}
         found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
         applies = health.applies_changes(self.vars, ("redis", "redis_configure", "redis_sentinel"))
-        return {**found, "verify": select_verifiers(deployments, observed, found, applies)}
+        hosts = sorted({*found["instances"], *found["sentinels"]})
+        return {**found, "hosts": hosts, "verify": select_verifiers(deployments, observed, found, applies)}
 
     def _applications(self):
         """Return {host: what it says of the deployment that it uses}."""

@@ -52,6 +52,7 @@ due:
   description: With O(machines), the C(instances) and C(sentinels) that a run goes on with, and the hosts C(reached).
   type: dict
   returned: success
+members: {description: The C(instances) and C(sentinels) of each deployment., type: dict, returned: success}
 machines: {description: By host which instance acts for its machine., type: dict, returned: success}
 leaving: {description: "The C(instances) and C(sentinels) that a removal takes away.", type: dict, returned: success}
 health: {description: What is not whole., type: list, returned: "with O(health), where a run goes on with nobody"}

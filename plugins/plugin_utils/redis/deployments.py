@@ -87,6 +87,17 @@ def _watching(instances, sentinel_hosts, members_of, options):
     }
 
 
+def list_members(instances, declared):
+    """Return {deployment: {instances, sentinels}} with host names, including the instances that are being removed."""
+    return {
+        name: {
+            "instances": [each.name for each in members],
+            "sentinels": [each["host"] for each in declared.get(name, {}).get("sentinels", [])],
+        }
+        for name, members in by_deployment(instances).items()
+    }
+
+
 def linked(declared):
     """Return those whose instances have to reach one another."""
     return {name: each for name, each in declared.items() if modes.of_deployment(each).linked}

@@ -6,6 +6,11 @@
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
+- name: Invalidate | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __cache_lock_target: "{{ flush | default('') }}"
+
 - name: Invalidate | Drop the keys at the primary
   cistern.core.cache_invalidate:
     policies: "{{ __cache_check.policies }}"

@@ -14,6 +14,12 @@
   run_once: true
   tags: [always]
 
+- name: Warm | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __cache_lock_target: "{{ __cache_request.deployment }}"
+  when: not cache_warm_stop | default(false) | bool
+
 - name: Warm | Copy the files that families are filled from
   cistern.core.cache_warm_files:
     folder: "{{ __cache_warm_data }}"

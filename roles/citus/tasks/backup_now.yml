@@ -13,6 +13,9 @@
   run_once: true
   tags: [always]
 
+- name: Backup | Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Backup | Back up each node
   cistern.core.citus_backup:
     unit: "{{ __citus_backup_unit }}"

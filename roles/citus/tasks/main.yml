@@ -11,6 +11,9 @@
   when: not __citus_goes_on
   tags: [always]
 
+- name: Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Install the packages
   ansible.builtin.import_tasks: install.yml
   tags: [citus, citus_install]

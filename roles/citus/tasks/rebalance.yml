@@ -8,6 +8,10 @@
   check_mode: false
   tags: [always]
 
+- name: Rebalance | Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+  when: not citus_rebalance_stop | default(false) | bool
+
 - name: Rebalance | Move shards until they are even, or end what moves them
   cistern.core.citus_rebalance:
     database: "{{ citus_database }}"

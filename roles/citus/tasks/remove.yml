@@ -7,6 +7,9 @@
     __citus_validate_target: citus_remove
   tags: [always]
 
+- name: Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Empty the worker and remove it
   ansible.builtin.import_tasks: topology.yml
   tags: [citus, citus_remove]

@@ -39,6 +39,9 @@
   when: citus_restore_to | default('', true) == ''
   tags: [citus, citus_restore]
 
+- name: Restore | Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Restore | Refuse what cannot be restored
   ansible.builtin.assert:
     that: __citus_restore_plan.errors == []

@@ -21,6 +21,9 @@
   run_once: true
   tags: [always]
 
+- name: Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 # both roles are let in where one is, which a node that was configured long ago may not know yet
 - name: Give the nodes certificates of their CA
   ansible.builtin.import_tasks: certificates.yml

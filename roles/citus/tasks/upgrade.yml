@@ -18,6 +18,9 @@
     __citus_upgrading: true
   tags: [always]
 
+- name: Upgrade | Lock the cluster
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Upgrade | Check that the repositories have what is wanted
   cistern.core.apt_candidates:
     sources: "{{ __citus_sources | map('cistern.core.citus_with_key') }}"

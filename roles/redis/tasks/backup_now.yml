@@ -1,6 +1,11 @@
 ---
 # A backup at once: each instance of the deployment is asked, and the one that has the turn takes it.
 
+- name: Backup | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: ["{{ redis_backup_now }}"]
+
 - name: Backup | Note the moment that the shards of a cluster have in common
   ansible.builtin.set_fact:
     __redis_backup_moment: "{{ now().timestamp() | int }}"

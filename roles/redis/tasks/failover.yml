@@ -7,6 +7,11 @@
   run_once: true
   check_mode: false
 
+- name: Failover | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: ["{{ redis_failover | default('') }}"]
+
 - name: Failover | Make another instance primary
   cistern.core.redis_failover:
     deployments: "{{ __redis_check.deployments }}"

@@ -13,6 +13,9 @@
   when: inventory_hostname not in __redis_due.due.instances + __redis_due.due.sentinels + __redis_due.due.verify | list
   tags: [always]
 
+- name: Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Converge the instance
   ansible.builtin.include_tasks: converge.yml
   when: inventory_hostname in __redis_due.due.instances

@@ -9,6 +9,12 @@
   check_mode: false
   tags: [always]
 
+- name: Rebalance | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: ["{{ redis_rebalance }}"]
+  when: not redis_rebalance_stop | default(false) | bool
+
 - name: Rebalance | Even out what the primaries hold
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"

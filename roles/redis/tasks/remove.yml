@@ -9,6 +9,11 @@
   check_mode: false
   tags: [always]
 
+- name: Remove | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_check.sentinels | intersect(ansible_play_hosts_all) }}"
+
 - name: Remove | Empty the nodes that leave a cluster
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"

@@ -16,6 +16,12 @@
   run_once: true
   tags: [always]
 
+- name: Restore | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: ["{{ redis_restore }}"]
+  when: redis_restore_from | default('', true) != ''
+
 - name: Restore | Leave where the host is of another deployment
   ansible.builtin.meta: end_role
   when: redis_deployment != redis_restore

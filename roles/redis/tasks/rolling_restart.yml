@@ -7,6 +7,11 @@
     __redis_validate_target: redis_restart
   tags: [always]
 
+- name: Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: ["{{ redis_restart }}"]
+
 - name: Restart the instances of the deployment
   ansible.builtin.import_tasks: restart.yml
   vars:

@@ -18,6 +18,11 @@
   when: __redis_runs_sentinel
   tags: [redis, redis_rotate]
 
+- name: Rotate | Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_due.due.hosts }}"
+
 - name: Rotate | Accept the new passwords of the instances beside the old ones
   cistern.core.redis_password:
     conf: "{{ __redis_conf.path }}"

@@ -1,6 +1,9 @@
 ---
 # Included on hosts whose Sentinel differs, or watches an instance that does.
 
+- name: Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Observe the machine again where the run has changed a monitored instance
   ansible.builtin.import_tasks: sentinel_machine.yml
   when: __redis_sentinel_sees_a_change

@@ -1,0 +1,47 @@
+"""Expiring locks on a managed host.
+
+A lock is a directory with at most one lease, a JSON file that is named after its holder's ID. A holder releases the
+lock by deleting that file, so a late release cannot remove the lease of a successor.
+"""
+
+import contextlib
+import fcntl
+import json
+import os
+import time
+from pathlib import Path
+
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic
+
+
+def acquire(directory: Path, holder: dict, duration: float, replace: str = "") -> dict:
+    """Take or renew the lock unless another holder has it. Return the lease in effect: {holder, renewed, duration}.
+
+    `holder` has an "id". `replace` is the ID of a holder that is known to have exited. Times are seconds of the host's
+    monotonic clock, so the controllers' clocks do not matter.
+    """
+    directory.mkdir(parents=True, exist_ok=True)
+    with open(directory / ".mutex", "w", encoding="ascii") as mutex:
+        os.fchmod(mutex.fileno(), 0o600)
+        fcntl.flock(mutex, fcntl.LOCK_EX)
+        for path in {*directory.glob("*.json")} - {lease_path(directory, holder)}:
+            lease = _read_unexpired(path)
+            if lease and path.stem != replace:
+                return lease
+            path.unlink(missing_ok=True)
+        lease = {"holder": holder, "renewed": time.monotonic(), "duration": duration}
+        atomic.write(lease_path(directory, holder), json.dumps(lease) + "\n")
+        return lease
+
+
+def lease_path(directory: Path, holder: dict) -> Path:
+    return directory / f"{holder['id']}.json"
+
+
+def _read_unexpired(path):
+    with contextlib.suppress(FileNotFoundError, ValueError, KeyError, TypeError):
+        lease = json.loads(path.read_text(encoding="utf-8"))
+        # A negative age means that the file has survived a reboot.
+        if 0 <= time.monotonic() - lease["renewed"] < lease["duration"]:
+            return lease
+    return None

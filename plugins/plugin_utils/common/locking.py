@@ -1,0 +1,101 @@
+"""The controller's side of the deployment lock: lock order, the identity of a run, and contention."""
+
+import contextlib
+import getpass
+import hashlib
+import os
+import socket
+import time
+from pathlib import Path
+
+POLL_SECONDS = 3
+
+
+def lock_candidates(members, product, targets):
+    """Return [{name, host}] for the deployments that `targets` names, directly or by one of their hosts.
+
+    `members` is {deployment: {instances, sentinels}}; only instances store leases. All runs use the same order, so
+    one of two simultaneous runs always wins.
+    """
+    return [
+        {"name": f"{product}-{deployment}", "host": host}
+        for deployment, hosts in sorted(members.items())
+        if {deployment, *hosts["instances"], *hosts.get("sentinels", ())} & {*map(str, targets)}
+        for host in sorted(hosts["instances"])
+    ]
+
+
+def identify_run(pid, playbook):
+    """Return the holder record of the ansible-playbook process `pid`."""
+    process = {"namespace": _pid_namespace(), "pid": pid, "started": _start_time(pid)}
+    try:
+        user = getpass.getuser()
+    except (KeyError, OSError):  # containers may run with a UID that has no name
+        user = str(os.getuid())
+    return {
+        **process,
+        "id": hashlib.sha256(repr(process).encode()).hexdigest()[:16],
+        "user": os.environ.get("SUDO_USER") or user,
+        "controller": socket.gethostname(),
+        "playbook": playbook,
+        "since": time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()),
+    }
+
+
+def describe(holder):
+    return "{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder)
+
+
+def is_running(holder):
+    """Whether a holder on this controller is still running."""
+    return _start_time(holder["pid"]) == holder["started"]
+
+
+def contend(request, holder, on_wait):
+    """Return the result of the last `request(replace)`. Its "lease" belongs to `holder` or to an active run.
+
+    A lease from another controller is polled until it is renewed, released or expires, after `on_wait(lease)`.
+    The result has "overlapped", the other holder, if that run was active, even if it has finished since: the state
+    that this run observed is then out of date.
+    """
+    first, replace = None, ""
+    while True:
+        result = request(replace)
+        lease = result.get("lease")
+        if not lease:
+            return result
+        other = lease["holder"]
+        if other["id"] == holder["id"]:
+            was_released = first and lease["renewed"] < first["renewed"] + first["duration"]
+            return {**result, "overlapped": first["holder"]} if first and was_released else result
+        is_local = other["namespace"] == holder["namespace"]
+        if is_local and not is_running(other):
+            replace = other["id"]
+        elif is_local or (first and lease != first):
+            return {**result, "overlapped": other}
+        else:
+            if not first:
+                on_wait(lease)
+            first = lease
+            time.sleep(POLL_SECONDS)
+
+
+def _pid_namespace():
+    """Return a string that is equal for processes that can see each other's PIDs."""
+    parts = [socket.gethostname(), str(os.getuid())]
+    with contextlib.suppress(OSError):
+        parts += [Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip(), os.readlink("/proc/self/ns/pid")]
+    return " ".join(parts)
+
+
+def _start_time(pid):
+    """Return a value that distinguishes processes with the same PID ('' without /proc), or None after exit."""
+    try:
+        if not os.path.exists("/proc/self/stat"):
+            os.kill(pid, 0)
+            return ""
+        # Fields 3 (state) and 22 (starttime) of proc_pid_stat(5).
+        fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()
+    except OSError:
+        return None
+    return None if fields[0] == "Z" else fields[19]

@@ -1,0 +1,15 @@
+---
+# Locks the cluster until ansible-playbook exits. See docs/locking.md.
+
+- name: Lock | Lock the cluster
+  cistern.core.deployment_lock:
+    name: "{{ __citus_lock.name }}"
+  loop: "{{ {'cluster': {'instances': __citus_check.nodes | map(attribute='host')}} | cistern.core.lock_candidates('citus', ['cluster']) }}"
+  loop_control:
+    loop_var: __citus_lock
+    label: "{{ __citus_lock.name }}"
+    break_when: __citus_locked is failed
+  register: __citus_locked
+  delegate_to: "{{ __citus_lock.host }}"
+  run_once: true
+  tags: [always]

@@ -1,0 +1,61 @@
+"""The deployment lock in real Ansible runs. Each member is a local directory, and h0 is unreachable."""
+
+import json
+import socket
+
+import faults
+import plays
+import pytest
+import yaml
+from instances import ROOT
+from messages import Message, messages_in
+from waiting import wait_for
+
+
+@pytest.fixture
+def start(tmp_path):
+    """Return a function that starts a run. It takes the lock twice, waits for the file `finish`, and fails."""
+    hosts = {name: {"ansible_connection": "local"} for name in ("h3", "h2", "h1")}
+    hosts["h0"] = {"ansible_host": "127.0.0.1", "ansible_port": 1}
+    [lock] = yaml.safe_load((ROOT / "roles/redis/tasks/lock.yml").read_text())
+    lock["cistern.core.deployment_lock"] |= {"directory": f"{tmp_path}/{{{{ __redis_lock.host }}}}", "duration": 20}
+    work = {"ansible.builtin.raw": f"until test -e {tmp_path}/finish; do sleep .2; done; false", "changed_when": False}
+    variables = {"__redis_check": {"members": {"cache": {"instances": [*hosts]}}}, "__redis_lock_targets": ["cache"]}
+    (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
+    (tmp_path / "play.yml").write_text(yaml.dump([{"hosts": "all", "vars": variables, "tasks": [lock, lock, work]}]))
+    yield lambda *options: plays.Play([f"{tmp_path}/play.yml", "-i", f"{tmp_path}/hosts.json", *options])
+    (tmp_path / "finish").touch()
+
+
+def read_leases(directory):
+    return {path.parts[-3]: json.loads(path.read_text()) for path in directory.glob("*/redis-cache/*.json")}
+
+
+def test_one_of_two_runs_wins_and_holds_the_lock_until_it_fails(start, tmp_path):
+    runs = [start("--limit", "h2"), start("--limit", "h3")]
+    wait_for(lambda: any(run.poll() is not None for run in runs), 120)
+    loser, winner = sorted(runs, key=lambda run: run.poll() is None)
+    output = loser.communicate(60)[0]
+    assert Message("LOCK_HELD", "redis-cache", socket.gethostname(), "play.yml", winner.pid) in messages_in(output)
+    wait_for(lambda: {*read_leases(tmp_path)} == {"h1", "h2"}, 60)
+    renewed = read_leases(tmp_path)["h1"]["renewed"]
+
+    check = start("--limit", "h1", "--check")
+    output = check.communicate(60)[0]
+    assert check.returncode == 0, output
+    wait_for(lambda: read_leases(tmp_path)["h1"]["renewed"] > renewed, 60)
+
+    (tmp_path / "finish").touch()
+    output = winner.communicate(60)[0]
+    assert "changed=0" in output and "failed=1" in output and "LOCK_HELD" not in output
+    wait_for(lambda: not any(tmp_path.glob("*/*/*.json")), 60)
+    assert not (tmp_path / "h3").exists()
+
+
+def test_killed_run_does_not_block_the_next(start, tmp_path):
+    run = start("--limit", "h1")
+    wait_for(lambda: "h2" in read_leases(tmp_path), 120)
+    faults.kill_run(run)
+    (tmp_path / "finish").touch()
+    output = start("--limit", "h1").communicate(120)[0]
+    assert "ok=1" in output and messages_in(output) == [], output

@@ -1,0 +1,69 @@
+"""Contention for a deployment lock, with real lease files and a simulated clock."""
+
+import os
+import time
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import lease
+from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
+
+DURATION = 60
+ME = locking.identify_run(os.getpid(), "redis.yml")
+LOCAL = {**ME, "id": "local"}
+REMOTE = {**ME, "id": "remote", "namespace": "another controller"}
+
+
+@pytest.fixture
+def contend(tmp_path, monkeypatch):
+    """Return a function that competes with a holder and returns (the run that blocked this one, seconds waited)."""
+
+    def run(other, meanwhile=lambda: None):
+        waits = []
+        monkeypatch.setattr(time, "monotonic", lambda: sum(waits))
+        monkeypatch.setattr(time, "sleep", lambda seconds: (waits.append(seconds), meanwhile()))
+        lease.acquire(tmp_path, other, DURATION)
+        result = locking.contend(lambda replace: {"lease": lease.acquire(tmp_path, ME, DURATION, replace)}, ME, print)
+        assert len([*tmp_path.glob("*.json")]) == 1
+        return result.get("overlapped"), sum(waits)
+
+    return run
+
+
+@pytest.mark.parametrize(
+    "other", [ME, {**LOCAL, "pid": 2**30}, {**LOCAL, "started": "1"}], ids=["own", "exited", "reused"]
+)
+def test_takes_own_or_abandoned_local_lease_at_once(contend, other):
+    assert contend(other) == (None, 0)
+
+
+def test_running_local_holder_blocks_at_once(contend):
+    assert contend(LOCAL) == (LOCAL, 0)
+
+
+def test_abandoned_remote_lease_expires(contend):
+    assert contend(REMOTE) == (None, DURATION)
+
+
+def test_renewed_remote_lease_blocks(contend, tmp_path):
+    assert contend(REMOTE, lambda: lease.acquire(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
+
+
+def test_run_that_finishes_during_the_wait_blocks(contend, tmp_path):
+    assert contend(REMOTE, lease.lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
+
+
+@pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])
+def test_replaces_invalid_lease(tmp_path, content):
+    (tmp_path / "other.json").write_text(content)
+    assert lease.acquire(tmp_path, ME, DURATION)["holder"] == ME
+
+
+@pytest.mark.parametrize(
+    ("targets", "hosts"), [([""], []), (["b"], ["b1"]), (["a2"], ["a1", "a2"]), (["shared"], ["a1", "a2", "b1"])]
+)
+def test_locks_affected_deployments_in_a_fixed_order(targets, hosts):
+    members = {
+        "b": {"instances": ["b1"], "sentinels": ["shared"]},
+        "a": {"instances": ["a2", "a1"], "sentinels": ["shared"]},
+    }
+    assert [each["host"] for each in locking.lock_candidates(members, "redis", targets)] == hosts
