@@ -8,9 +8,10 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, gate
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
@@ -27,11 +28,15 @@ description:
   - Asks all nodes, decides by what they say together, and does the difference. Nodes are made known to one another,
     slots that nobody serves get a primary, each primary gets its replicas, and slots move while clients work.
   - Who is primary is the servers' business. A node that holds keys of its own, or is of another cluster, is refused.
+  - Copies function libraries to a primary before it receives slots. Moving more data than a node's C(maxmemory) allows,
+    or reassigning the slots of a lost shard, requires O(confirm).
   - A run that is killed is finished by the next one, slots that are half way included.
   - Runs on one host, and reaches all nodes over the network. Used through the action of the same name, which runs it
     again while slots move and prints how far they are.
 author: Cistern (@cistern)
 version_added: 0.2.0
+extends_documentation_fragment:
+  - cistern.core.confirm
 options:
   cluster:
     description: The cluster as the check of the inventory returns it.
@@ -101,6 +106,7 @@ SPEC = {
     "poll": {"type": "int", "default": 10},
     "seconds": {"type": "int", "default": 86400},
     "total": {"type": "int", "default": 0},
+    **safety.CONFIRM_OPTION,
 }
 # A step may meet what changed meanwhile, such as a failover: then it is planned anew.
 ROUNDS = 8
@@ -119,11 +125,18 @@ class Course:
         self.running = RUNNING / f"redis-cluster-{self.want['name']}"
 
     def steps(self, have: Have) -> list[Step]:
-        steps = plan(self.want, with_blank(have) if self.check_mode else have)
-        if steps or not self.options["balance"]:
-            return steps
-        weight = redis_rebalance.weights(self.nodes, have, self.options["balance"])
-        return redis_rebalance.steps(redis_rebalance.served(have), weight)
+        """Return the next steps. Raises Refused, also for an unconfirmed risk."""
+        expected = with_blank(have) if self.check_mode else have
+        steps = plan(self.want, expected)
+        if not steps and self.options["balance"]:
+            weight = redis_rebalance.weights(self.nodes, have, self.options["balance"])
+            steps = functions.add_copy_steps(redis_rebalance.steps(redis_rebalance.served(have), weight), have)
+        if moving(steps):
+            self.nodes.add_migration_details(have)
+        confirmed = hazards.guard(steps, self.want, expected, self.options["confirm"])
+        if not self.options["total"] and not self.result["steps"]:
+            self.result["notes"] += [f"{risk.loss} Confirmed. {risk.alternative}" for risk in confirmed]
+        return steps
 
     @contextlib.contextmanager
     def alone(self):
@@ -230,8 +243,8 @@ def main():
             with contextlib.nullcontext() if module.check_mode else course.alone():
                 course.take()
     except Refused as error:
-        nothing = "" if result["steps"] else " Nothing was changed."
-        module.fail_json(msg=f"{error}.{nothing}", changed=bool(result["steps"]), **result)
+        nothing = "" if result["steps"] else "\nThe cluster topology was not changed."
+        module.fail_json(msg=f"{error}{nothing}", changed=bool(result["steps"]), **result)
     except (Failed, TimeoutError, *ERRORS) as error:
         message = with_context(module.params["cluster"]["name"], with_default("[CLUSTER_COMMAND_FAILED]", error))
         module.fail_json(msg=f"{message}. The next run goes on from there.", changed=True, **result)

@@ -5,7 +5,7 @@ import os
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host import files, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
@@ -68,7 +68,18 @@ SPEC = {
     "seconds": {"type": "int", "default": 300},
     "restarted": {"type": "bool", "default": False},
 }
-TOWARDS = "[REDIS_SET_REPLICATION_PASSWORD] use the new password towards the primary"
+MESSAGES = {
+    "create user": "[ACL_CREATE_USER] create the user {name}",
+    "add password": "[ACL_ADD_PASSWORD] accept the new password of {name} in addition to the old one",
+    "set masterauth": "[REDIS_SET_REPLICATION_PASSWORD] use the new password for replication",
+}
+STEP_HAZARDS = {
+    "create user": safety.HARMLESS,
+    "add password": safety.HARMLESS,
+    "set masterauth": safety.Hazard(
+        safety.Effect.REDUCES_DURABILITY, safeguard="All members accept the new password in an earlier phase."
+    ),
+}
 # CLIENT LIST, flags: who looks on is no application.
 MONITOR = "O"
 FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
@@ -103,29 +114,30 @@ def former(client, params):
 
 
 def plan(client, params):
-    """Return {sentence: command} of the steps that are left in the phase."""
+    """Return the remaining steps of the phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
         there = pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
-        return {TOWARDS: ["CONFIG", "SET", "masterauth", link_password]} if there != link_password else {}
-    there, steps = accepted(client), {}
+        command = ["CONFIG", "SET", "masterauth", link_password]
+        return [{"do": "set masterauth", "command": command}] if there != link_password else []
+    there, steps = accepted(client), []
     for user in wanted(params):
         name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in there.get(user["name"], ())]
         if name not in there:
-            steps[f"[ACL_CREATE_USER] make the user {name}"] = ["ACL", "SETUSER", name, *redis_users.rules(user)]
+            command = ["ACL", "SETUSER", name, *redis_users.rules(user)]
+            steps.append({"do": "create user", "name": name, "command": command})
         elif new:
-            steps[f"[ACL_ADD_PASSWORD] accept the new password of {name} beside the old one"] = [
-                "ACL",
-                "SETUSER",
-                name,
-                *new,
-            ]
+            steps.append({"do": "add password", "name": name, "command": ["ACL", "SETUSER", name, *new]})
     return steps
 
 
+def describe(step):
+    return MESSAGES[step["do"]].format(**step)
+
+
 def take(client, steps):
-    for command in steps.values():
-        client.execute_command(*command)
+    for step in steps:
+        client.execute_command(*step["command"])
     if pairs(client.execute_command("CONFIG", "GET", "aclfile"))["aclfile"]:
         client.execute_command("ACL", "SAVE")
     client.execute_command("CONFIG", "REWRITE")
@@ -149,8 +161,9 @@ def change(module, client):
             "former passwords once more, run playbooks/redis.yml, and change them then"
         )
     steps = plan(client, module.params)
-    result = {"steps": list(steps)}
-    converge(module, steps, lambda each: take(client, each), lambda: plan(client, module.params), str, result)
+    safety.guard(steps, STEP_HAZARDS, module.params, None)
+    result = {"steps": [describe(step) for step in steps]}
+    converge(module, steps, lambda each: take(client, each), lambda: plan(client, module.params), describe, result)
     later = ["use"] if module.params["phase"] == "accept" and plan(client, {**module.params, "phase": "use"}) else []
     module.exit_json(changed=bool(steps), former=former(client, module.params), phases=later, **result)
 

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts as 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, lock
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -17,7 +18,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.apply import ap
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import observe
 from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, wanted
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import describe, plan, reported
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import STEP_HAZARDS, describe, plan, reported
 
 DOCUMENTATION = r"""
 module: systemd_units
@@ -115,6 +116,7 @@ def main():
 def change(module, want: Want, have, secret, apt):
     """Do what differs from what there is, and end the module."""
     steps = plan(want, have)
+    safety.guard(steps, STEP_HAZARDS, want, have)
     result = {
         "health": units_health.sentences(want),
         "steps": reported(steps),

@@ -6,14 +6,14 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units import readiness
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Step
+from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step
 
 
 def apply(step: Step):
     """Take one step. Raises RuntimeError with what a program says."""
     try:
         _apply(step)
-    except (KeyError, subprocess.CalledProcessError) as error:
+    except (KeyError, subprocess.SubprocessError) as error:
         raise RuntimeError(getattr(error, "stderr", "") or str(error)) from error
 
 
@@ -25,7 +25,7 @@ def _apply(step: Step):
     elif step["do"] == "remove":
         os.unlink(step["path"])
     elif step["do"] == "users":
-        subprocess.run(["systemd-sysusers"], check=True, capture_output=True, text=True)
+        subprocess.run(["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS)
     elif step["do"] == "reload":
         systemd.do("daemon-reload")
     elif step["do"] == "stop":

@@ -6,6 +6,9 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitOfAnyKind, WantedFile
 
+# Time limit for helper commands, such as validators.
+COMMAND_TIMEOUT_SECONDS = 300
+
 
 class Unit(typing.TypedDict):
     name: str

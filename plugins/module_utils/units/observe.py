@@ -8,7 +8,7 @@ import subprocess
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units import readiness
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Have, Want
+from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import KEPT
 
 
@@ -41,11 +41,13 @@ def observe(want: Want) -> Have:
 
 
 def _is_intact(unit):
-    return (
-        unit["absent"]
-        or not unit["intact"]
-        or subprocess.run(unit["intact"], capture_output=True, check=False).returncode == 0
-    )
+    if unit["absent"] or not unit["intact"]:
+        return True
+    try:
+        subprocess.run(unit["intact"], capture_output=True, check=True, timeout=COMMAND_TIMEOUT_SECONDS)
+    except subprocess.SubprocessError:
+        return False
+    return True
 
 
 def _ends(state, address):

@@ -4,12 +4,17 @@ import fnmatch
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Have, Step, Unit, Want
 
 UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
 # What was there before the first run, and is not the toolkit's.
 KEPT = ".before-cistern"
 SHOWN = 4
+# This planner manages auxiliary services and generated files, never a Redis or PostgreSQL server or its data.
+STEP_HAZARDS = dict.fromkeys(
+    ("keep", "stop", "write", "remove", "users", "reload", "start", "restart", "reload unit", "wait", "enable"), HARMLESS
+)
 
 
 def plan(want: Want, have: Have) -> list[Step]:

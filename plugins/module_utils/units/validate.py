@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step, Want
 
 # In a check's command, the folder below which the candidates lie.
 ROOT = "{root}"
@@ -47,7 +47,9 @@ def _lay(path, content):
 
 def _run(command, root):
     try:
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
+    except subprocess.TimeoutExpired as error:
+        raise Refused(f"[FILE_VALIDATION_FAILED] {command[0]} did not finish in {COMMAND_TIMEOUT_SECONDS} s") from error
     except FileNotFoundError as error:
         raise Refused(f"[FILE_VALIDATOR_MISSING] {command[0]} is not installed") from error
     if done.returncode:

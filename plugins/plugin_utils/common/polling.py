@@ -38,5 +38,7 @@ def joined(total, result):
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")
     last = {key: value for key, value in result.items() if key != "moving"}
+    if total.get("notes"):
+        last["notes"] = list(dict.fromkeys([*total["notes"], *result.get("notes", [])]))
     changed = total["changed"] or bool(result.get("changed"))
     return {**last, "steps": steps, "changed": changed, **({"diff": diff} if diff else {})}

@@ -18,6 +18,7 @@
 - name: Rebalance | Even out what the primaries hold
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
     balance: "{{ redis_rebalance_by | default('slots') }}"
     stop: "{{ redis_rebalance_stop | default(false) }}"

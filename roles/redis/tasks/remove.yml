@@ -17,6 +17,7 @@
 - name: Remove | Empty the nodes that leave a cluster
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_cluster_is_left
   # what is not empty must not stop
@@ -55,6 +56,7 @@
     - name: Remove | Let the nodes that stay forget them
       cistern.core.redis_cluster:
         cluster: "{{ __redis_deployment }}"
+        confirm: "{{ cistern_confirm | default([]) }}"
         password: "{{ redis_password }}"
       when: __redis_cluster_is_left and not ansible_check_mode
 

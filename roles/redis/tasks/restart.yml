@@ -15,5 +15,6 @@
 - name: Restart | Hand a shard over where one machine has got half of the primaries of a cluster
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_cluster_restarts and not ansible_check_mode

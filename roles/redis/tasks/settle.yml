@@ -5,6 +5,7 @@
 - name: Settle | Make the cluster what the inventory declares
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   register: __redis_clustered_now
   when: __redis_makes_cluster

@@ -39,16 +39,16 @@ def params(**more):
 def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
     steps = redis_password.plan(server, params())
-    assert list(steps) == [Message("ACL_ADD_PASSWORD", "default"), Message("ACL_ADD_PASSWORD", "chat")]
+    assert list(map(redis_password.describe, steps)) == [Message("ACL_ADD_PASSWORD", "default"), Message("ACL_ADD_PASSWORD", "chat")]
     redis_password.take(server, steps)
     # a primary that has failed to accept it would refuse its replicas
     assert server.settings["masterauth"] == "the old one"
     steps = redis_password.plan(server, params(phase="use"))
-    assert list(steps) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
+    assert list(map(redis_password.describe, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
     redis_password.take(server, steps)
-    assert redis_password.plan(server, params(phase="use")) == {}
+    assert redis_password.plan(server, params(phase="use")) == []
     assert server.users == {"default": [OLD, NEW], "chat": [OTHER, NEW], "theirs": [OTHER], "cistern-exporter": [OTHER]}
-    assert redis_password.plan(server, params()) == {}
+    assert redis_password.plan(server, params()) == []
     assert redis_password.former(server, params()) == ["default", "chat"]
 
 
@@ -57,8 +57,8 @@ def test_a_user_that_is_missing_is_made_and_one_without_a_password_keeps_its_own
     server = Server(default=[NEW], feed=[OLD])
     server.settings["masterauth"] = "of the links"
     asked = params(users=[CHAT, by_certificate], link_password="of the links")
-    assert redis_password.plan(server, {**asked, "phase": "use"}) == {}
-    assert list(redis_password.plan(server, asked).items()) == [
+    assert redis_password.plan(server, {**asked, "phase": "use"}) == []
+    assert [(redis_password.describe(step), step["command"]) for step in redis_password.plan(server, asked)] == [
         (Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])
     ]
     assert redis_password.former(server, asked) == ["feed"]

@@ -9,7 +9,7 @@ import time
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, failover, tasks
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, failover, functions, tasks
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member, Step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
@@ -129,18 +129,20 @@ class Run:
 
     def _wait_copied(self):
         """Wait until the new replicas have the data of their primaries."""
-        until = time.monotonic() + KNOWN
+        began = time.monotonic()
+        until = began + KNOWN
         while self._copying:
             view = self.nodes.view(self._copying[0])
             if view.get("linked") and not view.get("syncs"):
                 self._copying.pop(0)
                 continue
             if view.get("syncs"):
-                until = max(until, time.monotonic() + KNOWN)
+                until = min(time.monotonic() + KNOWN, began + COPIED)
             if time.monotonic() > until:
                 host = self.nodes.hosts[self._copying[0]]
                 raise TimeoutError(
-                    f"[CLUSTER_REPLICA_LINK_DOWN] after {KNOWN} s {host} has no link to its primary; its log says why"
+                    f"[CLUSTER_REPLICA_LINK_DOWN] {host} has not synchronized with its primary after "
+                    f"{until - began:.0f} s; see its log"
                 )
             time.sleep(0.1)
 
@@ -161,11 +163,21 @@ class Run:
                     )
                 time.sleep(0.1)
 
+    def copy_functions(self, step):
+        libraries = functions.read_libraries(self.nodes.client(step["at"]))
+        for name in step["libraries"]:
+            if name in libraries:
+                self.nodes.command(step["to"], "FUNCTION", "LOAD", libraries[name])
+
+    def _count_evictions(self, endpoint) -> int:
+        return self.nodes.client(endpoint).info("stats")["evicted_keys"]
+
     def move(self, step):
         self._wait_serving(step["at"], step["to"])
         if tasks.follow(self.nodes.client(step["to"])):
             # what an earlier run began is there now, and the rest is planned anew
             return False
+        evicted = self._count_evictions(step["to"])
         mover = atomic.mover(self.nodes, step["at"], step["to"], self.ids)
         slots = redis_slots.expanded(step["slots"])
         try:
@@ -174,6 +186,13 @@ class Run:
                     return False
                 chunk = slots[: mover.chunk]
                 mover.move(chunk)
+                if not evicted and self._count_evictions(step["to"]):
+                    # The guard's estimate may have been too low. Return, so that it assesses the remaining moves.
+                    self._notes.append(
+                        f"[CLUSTER_KEYS_EVICTED] {self.nodes.hosts[step['to']]} reached maxmemory and started to evict "
+                        "keys while it received slots"
+                    )
+                    return False
                 del slots[: len(chunk)]
         except redis_server.RedisError:
             self._mark_heir(step, slots[-1])

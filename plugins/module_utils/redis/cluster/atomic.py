@@ -73,7 +73,8 @@ class Importer(Mover):
         closed = [("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark["slot"] for mark in marks)}]
         self.target.together(*closed, ("CLUSTER", "MIGRATION", "IMPORT", *words))
         lifted = [mark for mark in marks if mark["slot"] not in slots]
-        until = time.monotonic() + PATIENCE
+        began = time.monotonic()
+        until = began + PATIENCE
         while True:
             task = tasks.latest(self.target)
             if not task or task.state in ("canceled", "failed") or (task.state == "none" and time.monotonic() > until):
@@ -89,9 +90,11 @@ class Importer(Mover):
                 lifted = []
             if task.state == "completed":
                 break
+            tasks.check_deadline(task, began)
             time.sleep(0.02)
         # it begins no other one before it has heard of that
         while (task := tasks.latest(self.source)) and task.state not in (*tasks.ENDED, "failed"):
+            tasks.check_deadline(task, began)
             time.sleep(0.02)
 
     def _mark(self, marks: list[OpenSlot]):

@@ -68,9 +68,21 @@ class NodeView(_Answers, total=False):
     syncs: bool
     offset: int
     version: str
+    # memory of the keys, including their hash tables
     memory: int
-    # of one that drops no keys to make room; 0 is without limit
+    # other memory that counts towards maxmemory, and the unused part of the replication backlog
+    overhead: int
+    backlog_room: int
+    # 0 means no limit
     maxmemory: int
+    evicted: int
+    # a primary's function libraries, {name: digest of the code}; None if they cannot be listed
+    libraries: dict[str, str] | None
+    # only observed before a migration: names of enabled ACL users, and {slot: number of keys}
+    users: list[str]
+    slot_keys: dict[int, int]
+    # of a stopped node: whether it has a nodes.conf that lists other nodes
+    is_member: bool
     # keys that it has in slots which are in question, {slot: number}
     held: dict[int, int]
 
@@ -95,3 +107,8 @@ class Step(_Do, total=False):
     slots: list[str]
     # the id of a member that is forgotten
     id: str
+    # function libraries to copy, and those of them that the target has with different code
+    libraries: list[str]
+    conflicts: list[str]
+    # added for the guard: all moves of the plan
+    moves: list[Step]

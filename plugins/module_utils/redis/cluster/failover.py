@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
@@ -105,9 +105,10 @@ def hand_over(deployment, passwords) -> None:
         endpoint
         for endpoint, view in views.items()
         if view["knows"][view["id"]]["of"] == views[me]["id"] and view["linked"] and not view["syncs"]
+        and not hazards.is_too_small(view, views[me])
     ]
     if not replicas:
-        raise Failed(f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no replica that could take over")
+        raise Failed(f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no synchronized replica with enough maxmemory")
     take_over(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 
 

@@ -12,6 +12,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape i
 
 # A replica that starts has its link up within seconds; one that needs all data anew says that it copies.
 SECONDS = 120
+# A full synchronization that fails and restarts repeatedly must not extend a wait forever.
+SYNC_TIMEOUT_SECONDS = 3600
 
 
 def problems(have: Have, hosts: typing.Mapping[str, str], replicas=0) -> list[str]:
@@ -74,7 +76,8 @@ def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=
 
     Returns what was seen; raises TimeoutError that says what is not whole.
     """
-    until = time.monotonic() + seconds
+    began = time.monotonic()
+    until = began + seconds
     hosts = {endpoint: host for endpoint, host in nodes.hosts.items() if endpoint not in leaving}
     while True:
         seen = nodes.observe()
@@ -84,7 +87,7 @@ def wait(nodes: Nodes, replicas=0, leaving: typing.Container[str] = (), seconds=
             return have
         if any(view.get("syncs") for view in have["nodes"].values()):
             # copying may take long
-            until = max(until, time.monotonic() + 30)
+            until = max(until, min(time.monotonic() + 30, began + SYNC_TIMEOUT_SECONDS))
         if time.monotonic() > until:
-            raise TimeoutError(f"[CLUSTER_HEALTH_TIMEOUT] after {seconds} s: {'; '.join(found)}")
+            raise TimeoutError(f"[CLUSTER_HEALTH_TIMEOUT] after {until - began:.0f} s: {'; '.join(found)}")
         time.sleep(0.2)

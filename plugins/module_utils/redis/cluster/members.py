@@ -75,8 +75,8 @@ def refuse_twins(views: dict[str, NodeView], hosts):
 def refuse_foreign(cluster: str, views: dict[str, NodeView], found: list[str], hosts, owner, served):
     """Another one may join if it is blank: it knows no other cluster and holds no keys of its own.
 
-    Or if it was a member, and still is the one that serves its slots. `owner` has who would serve each slot when they
-    have met, `served` who does by what the members say.
+    It may also join with keys if it keeps its slots: as a previous member, or because they have no other owner.
+    `owner` has each slot's owner after the nodes have met, and `served` its current owner according to the members.
     """
     # one that is new does not know its own address
     theirs = {name for endpoint in found for name in views[endpoint]["knows"]} | {view["id"] for view in views.values()}
@@ -93,11 +93,9 @@ def refuse_foreign(cluster: str, views: dict[str, NodeView], found: list[str], h
             )
         was_member = any(views[each]["id"] in view["knows"] for each in found)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
-        if _holds(view) and not (was_member and serves):
-            raise LosesData(
-                f"[CLUSTER_JOINING_NODE_HAS_KEYS] {hosts[endpoint]} holds {view['keys']} keys and is no member of "
-                f"{cluster}: joining would drop them. Empty it (FLUSHALL) if they may go, or take it out of the group"
-            )
+        is_uncontested = was_member or all(served[slot] is None for slot in slots)
+        if _holds(view) and not (is_uncontested and serves):
+            raise LosesData(describe_joining_keys(hosts[endpoint], view["keys"], cluster))
         foreign = [
             each["endpoint"]
             for name, each in view["knows"].items()
@@ -109,6 +107,14 @@ def refuse_foreign(cluster: str, views: dict[str, NodeView], found: list[str], h
                 f"{', '.join(sorted(foreign)[:3])}: joining would make one of both. Take it out of that one (CLUSTER "
                 "RESET HARD on it), or out of the group"
             )
+
+
+def describe_joining_keys(host: str, keys: int, cluster: str) -> str:
+    return (
+        f"[CLUSTER_JOINING_NODE_HAS_KEYS] {host} holds {keys} keys and is not a member of {cluster}: joining would "
+        "drop them. Remove it from the group, or stop it and move its data files and nodes.conf to another "
+        "directory. If the keys are not needed, delete them with FLUSHALL"
+    )
 
 
 def _slots(view: NodeView) -> list[int]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import Shape, answering
@@ -36,8 +35,6 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str], settled: set[in
     ]
     if not (surplus or (want["rebalance"] and (is_empty or begun))):
         return []
-    if surplus:
-        _refuse_full(want, have, chosen, serving)
     owned: dict[str, list[int]] = {name: [] for name in [*chosen, *surplus]}
     for slot, owner in enumerate(now.owner):
         if owner in owned:
@@ -55,18 +52,6 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str], settled: set[in
             for slot in move.slots:
                 now.owner[slot] = move.to
     return found
-
-
-def _refuse_full(want: Want, have: Have, chosen: list[str], serving: list[str]) -> None:
-    """Raise Refused where fewer primaries could not hold the keys of all."""
-    views = {view["id"]: view for view in answering(have).values()}
-    room = [views[name]["maxmemory"] if name in views else 0 for name in chosen]
-    takes = sum(views[name]["memory"] for name in serving if name in views)
-    if all(room) and takes > sum(room):
-        raise Refused(
-            f"[CLUSTER_INSUFFICIENT_MEMORY] the keys of {want['name']} take {takes >> 20} MiB, and the {len(chosen)} "
-            f"primaries that stay may hold {sum(room) >> 20} MiB (maxmemory); raise that first, or let fewer go"
-        )
 
 
 def shares(weights: typing.Mapping[str, float]) -> dict[str, int]:

@@ -6,16 +6,22 @@ import typing
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import tasks
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, tasks
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Known, NodeView
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parsed
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import unserved
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, own_slots, serving_views, unserved
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+# Fields of INFO for memory that does not move with the keys.
+OVERHEAD = (
+    *("used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal"),
+    *("mem_cluster_links", "mem_aof_buffer"),
+)
 
 
 def view(client, info=None) -> NodeView:
@@ -27,6 +33,7 @@ def view(client, info=None) -> NodeView:
     knows, own, marks = parsed(lines)
     if cluster.get("cluster_slot_migration_active_tasks", "0") != "0":
         marks += tasks.marks(client)
+    overhead = sum(info.get(name, 0) for name in OVERHEAD)
     return {
         "answers": True,
         "id": own,
@@ -39,9 +46,12 @@ def view(client, info=None) -> NodeView:
         "syncs": state["syncs"] or state["loading"],
         "offset": state["offset"],
         "version": state["version"],
-        # of its keys alone: buffers and the like do not move with them
-        "memory": int(info["used_memory_dataset"]),
-        "maxmemory": int(info["maxmemory"]) if info["maxmemory_policy"] == "noeviction" else 0,
+        "memory": max(0, info["used_memory"] - overhead),
+        "overhead": overhead - info["mem_not_counted_for_evict"],
+        "backlog_room": max(0, info["repl_backlog_size"] - info["mem_replication_backlog"]) * info["repl_backlog_active"],
+        "maxmemory": info["maxmemory"],
+        "evicted": info["evicted_keys"],
+        "libraries": functions.read_digests(client, info),
     }
 
 
@@ -82,6 +92,17 @@ class Nodes:
         self._count(have)
         return have
 
+    def add_migration_details(self, have: Have) -> None:
+        """Add the ACL users and the key count of each slot, which the guard needs before slots move."""
+        for endpoint, each in answering(have).items():
+            client, slots = self.client(endpoint), own_slots(each)
+            users = redis_users.of_server(client)
+            each["users"] = [
+                name for name, rules in users.items() if "on" in rules.split() and not name.startswith(redis_users.PREFIX)
+            ]
+            counts = client.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
+            each["slot_keys"] = dict(zip(slots, map(int, counts)))
+
     def _count(self, have: Have):
         """Let nodes say how many keys they have in slots that are in question: marked by a node, or nobody's."""
         views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
@@ -101,14 +122,15 @@ class Nodes:
 
 
 def with_blank(have: Have) -> Have:
-    """Return what would be there if each server ran that nobody knows: for a check run, before they are installed."""
+    """Return the views as they will be once the run has started the nodes that are not members yet."""
     known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
-    return {
-        "nodes": {
-            endpoint: view if view["answers"] or endpoint in known else blank(endpoint)
-            for endpoint, view in have["nodes"].items()
-        }
-    }
+    views = dict(have["nodes"])
+    for endpoint, each in have["nodes"].items():
+        if not each["answers"] and not each.get("is_member", endpoint in known):
+            # A node claims the slots of the keys that it loads. It can keep them in a new cluster or in its own shard.
+            keys = each.get("keys", 0) if serving_views(have) and endpoint not in known else 0
+            views[endpoint] = {**blank(endpoint), "keys": keys}
+    return {"nodes": views}
 
 
 def blank(endpoint: str) -> NodeView:

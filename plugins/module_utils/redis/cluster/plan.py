@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import forget, open_slots, placement, spread
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import forget, functions, open_slots, placement, spread
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import (
@@ -29,15 +29,23 @@ class Silent(Refused):
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps, in order. Empty means that all is as it should be. Raises Refused."""
+    lost = forget.lost_shard_steps(want, shape(want, have, check_joining=False))
+    if lost:
+        _refuse_silent(want, have, "changed")
+        have = forget.without_nodes(have, [step["id"] for step in lost])
+    return lost + functions.add_copy_steps(_plan_topology(want, have), have)
+
+
+def _plan_topology(want: Want, have: Have) -> list[Step]:
     now = shape(want, have)
     if not now.primaries():
         _refuse_silent(want, have, "made")
     try:
         forget.refuse(want, now)
-    except Refused as error:
+    except Refused:
         _refuse_silent(want, have, "changed")
         known = [each for each in now.apart if len(have["nodes"][each]["knows"]) > 1]
-        if known and not isinstance(error, LosesData):
+        if known:
             # without those that were forgotten there may be nobody to vote, or to be voted for
             return _meet(have, now)
         raise
@@ -58,7 +66,6 @@ def plan(want: Want, have: Have) -> list[Step]:
     steps += spread.steps(have, now, nodes, chosen)
     if steps:
         _refuse_silent(want, have, "changed")
-    _refuse_strays(want, have, steps)
     return steps
 
 
@@ -77,22 +84,6 @@ def _refuse_silent(want: Want, have: Have, what):
             f"[CLUSTER_NODE_UNREACHABLE] {want['name']} is {what} only when all of its nodes answer: "
             f"{'; '.join(silent)}"
         )
-
-
-def _refuse_strays(want: Want, have: Have, steps: list[Step]):
-    """Raise LosesData where a primary without slots would become a replica, and has keys of no open slot."""
-    hosts = {each["endpoint"]: each["host"] for each in want["nodes"]}
-    for endpoint in [step["at"] for step in steps if step["do"] == "replicate"]:
-        view = have["nodes"][endpoint]
-        if "held" not in view:
-            # nobody has counted those of open slots: before a run only the nodes are asked, each for itself
-            continue
-        known, strays = view["knows"][view["id"]], view["keys"] - sum(view["held"].values())
-        if strays > 0 and not known["of"] and not known["slots"]:
-            raise LosesData(
-                f"[CLUSTER_ORPHANED_KEYS] {hosts[endpoint]} serves no slots and has {strays} keys, which nobody finds "
-                "there: as a replica it would drop them. Empty it (FLUSHALL) if they may go"
-            )
 
 
 def _ours(want: Want, now: Shape) -> list[Member]:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import members as redis_members
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Known, NodeView, Want
 
 
 class Shape(typing.NamedTuple):
@@ -65,6 +66,22 @@ def answering(have: Have) -> dict[str, NodeView]:
     return {endpoint: view for endpoint, view in have["nodes"].items() if view["answers"]}
 
 
+def own_slots(view: NodeView) -> list[int]:
+    return redis_slots.expanded(view["knows"][view["id"]]["slots"])
+
+
+def serving_views(have: Have) -> dict[str, NodeView]:
+    """Return the views of the responding primaries that have slots, by endpoint."""
+    return {endpoint: view for endpoint, view in answering(have).items() if view["knows"][view["id"]]["slots"]}
+
+
+def shard_view(have: Have, endpoint: str) -> NodeView:
+    """Return the view of a node's primary, or the node's own view if it has no responding primary."""
+    view = have["nodes"][endpoint]
+    primary = view["knows"][view["id"]]["of"] if view["answers"] else ""
+    return next((each for each in answering(have).values() if each["id"] == primary), view)
+
+
 def owners(views: typing.Iterable[NodeView]) -> list[str | None]:
     """Return who serves each slot: of all claims the latest, as the servers decide it (by the config epoch)."""
     claims: dict[tuple[str, str], int] = {}
@@ -88,10 +105,10 @@ def unserved(have: Have) -> list[int]:
     return [slot for slot, owner in enumerate(owners(answering(have).values())) if owner is None]
 
 
-def shape(want: Want, have: Have) -> Shape:
+def shape(want: Want, have: Have, check_joining=True) -> Shape:
     """Return what the nodes say together.
 
-    Raises Refused where one of them is of another cluster, or holds foreign data.
+    With `check_joining`, raises Refused if a node belongs to another cluster or would lose keys by joining.
     """
     views = answering(have)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
@@ -101,7 +118,7 @@ def shape(want: Want, have: Have) -> Shape:
     # one that is to leave and is no member has left
     views = {endpoint: view for endpoint, view in views.items() if endpoint in declared or endpoint in members}
     owner = owners(views.values())
-    if len(members) < len(views):
+    if check_joining and len(members) < len(views):
         theirs = owners(views[endpoint] for endpoint in members)
         redis_members.refuse_foreign(want["name"], views, members, hosts, owner, theirs)
     answers = {view["id"]: endpoint for endpoint, view in views.items()}
@@ -156,10 +173,18 @@ def is_addressless(endpoint: str) -> bool:
 
 
 def _apart(views: dict[str, NodeView], members: list[str]) -> list[str]:
-    """Return the nodes that one of the members does not know, or that do not know one of them."""
+    """Return the nodes that one of the members does not know or looks for at an old address, or that lack a member."""
     theirs = {views[endpoint]["id"] for endpoint in members}
     return [
         endpoint
         for endpoint, view in views.items()
         if not theirs <= set(view["knows"]) or not all(view["id"] in views[each]["knows"] for each in members)
+        or any(_has_old_address(views[each]["knows"][view["id"]], endpoint) for each in members)
     ]
+
+
+def _has_old_address(known: Known, endpoint: str) -> bool:
+    """Whether a link is down because it uses another IP address. Nodes do not report host names."""
+    address = endpoint.rpartition(" ")[0]
+    is_ip = re.fullmatch(r"[\d.]+|.*:.*", address)
+    return bool(is_ip) and not known["linked"] and known["endpoint"].rpartition(" ")[0] != address

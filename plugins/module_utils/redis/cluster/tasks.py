@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import OpenSlot
 
 ENDED = ("completed", "canceled")
+TIMEOUT_SECONDS = 3600
 STATUS = ("CLUSTER", "MIGRATION", "STATUS", "ALL")
 
 
@@ -63,10 +64,20 @@ def cancel(client) -> None:
         client.execute_command("CLUSTER", "MIGRATION", "CANCEL", "ALL")
 
 
+def check_deadline(task: Task, began: float) -> None:
+    """Raise TimeoutError if the wait for a task, which started at the monotonic time `began`, has lasted too long."""
+    if time.monotonic() > began + TIMEOUT_SECONDS:
+        raise TimeoutError(
+            f"[CLUSTER_MIGRATION_TIMEOUT] the migration of {redis_slots.shown(redis_slots.ranges(task.slots))} is "
+            f"still in state {task.state} after {TIMEOUT_SECONDS} s; see CLUSTER MIGRATION STATUS ALL"
+        )
+
+
 def follow(client) -> bool:
     """Wait for what a node is just getting, which a run began that was killed; return whether there was something."""
-    found = getting(client)
+    found, began = getting(client), time.monotonic()
     while found and found.runs() and found.state != "failed":
+        check_deadline(found, began)
         time.sleep(0.1)
         found = latest(client)
     if found and found.state == "failed":

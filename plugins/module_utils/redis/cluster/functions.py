@@ -1,0 +1,63 @@
+"""Copy function libraries (Redis 7.0 and later) to the primaries that receive slots.
+
+Redis replicates libraries within a shard, but MIGRATE transfers only keys.
+https://redis.io/docs/latest/develop/programmability/functions-intro/#functions-in-cluster
+"""
+
+from __future__ import annotations
+
+import hashlib
+
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import serving_views, shard_view
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, pairs
+
+
+def read_libraries(client) -> dict[str, str]:
+    """Return {library name: source code}."""
+    libraries = map(pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
+    return {each["library_name"]: each["library_code"] for each in libraries}
+
+
+def read_digests(client, info) -> dict[str, str] | None:
+    """Return a primary's {library name: digest}, or None if the server has libraries and refuses to list them."""
+    if info["role"] != "master" or not info.get("number_of_libraries"):
+        return {}
+    try:
+        libraries = read_libraries(client)
+    except RedisError:
+        return None
+    return {
+        name: hashlib.sha256(code.strip().encode(errors="surrogateescape")).hexdigest()
+        for name, code in libraries.items()
+    }
+
+
+def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
+    """Return the steps, with a copy step before each one that gives slots to a node that lacks libraries."""
+    loaded = {endpoint: dict(shard_view(have, endpoint).get("libraries") or {}) for endpoint in have["nodes"]}
+    result: list[Step] = []
+
+    def copy(source, target, names):
+        if names:
+            conflicts = [name for name in names if name in loaded[target]]
+            result.append({"do": "copy functions", "at": source, "to": target, "libraries": names, "conflicts": conflicts})
+            loaded[target].update({name: loaded[source][name] for name in names})
+
+    for step in steps:
+        if step["do"] == "detach":
+            # CLUSTER RESET deletes a replica's libraries together with its keys.
+            loaded[step["at"]] = {}
+        elif step["do"] == "move":
+            copy(step["at"], step["to"], sorted(dict(loaded[step["at"]].items() - loaded[step["to"]].items())))
+        elif step["do"] == "assign":
+            for source in serving_views(have):
+                copy(source, step["at"], sorted(loaded[source].keys() - loaded[step["at"]].keys()))
+        result.append(step)
+    return result
+
+
+def find_inconsistent(have: Have) -> list[str]:
+    """Return the names of libraries that are missing or different on some primaries."""
+    loaded = [each for view in serving_views(have).values() if (each := view.get("libraries")) is not None]
+    return sorted({name for one in loaded for other in loaded for name in one if one[name] != other.get(name)})

@@ -1,0 +1,164 @@
+"""Data-safety classification of the steps of a Redis Cluster plan. Pure."""
+
+from __future__ import annotations
+
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import own_slots, shard_view
+
+Risks = typing.Iterator[Risk]
+# Slot counts of balanced shards differ slightly, so their memory limits per slot do too.
+CAPACITY_TOLERANCE = 0.05
+
+
+def guard(steps: list[Step], want: Want, have: Have, confirm: typing.Iterable[str] = ()) -> list[Risk]:
+    """Run safety.guard(). Each step is assessed with all moves of the plan, because their memory adds up."""
+    moves = [step for step in steps if step["do"] == "move"]
+    return safety.guard([{**step, "moves": moves} for step in steps], STEP_HAZARDS, {**want, "confirm": confirm}, have)
+
+
+def is_too_small(replica: NodeView, primary: NodeView) -> bool:
+    """Whether a replica exceeds a maxmemory that is lower than its primary's. The limit applies from its promotion."""
+    limit = replica.get("maxmemory", 0)
+    is_lower = 0 < limit < (primary.get("maxmemory") or float("inf"))
+    return is_lower and replica["memory"] + replica.get("overhead", 0) > limit
+
+
+def _host(want: Want, endpoint: str) -> str:
+    hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
+    return hosts.get(endpoint, endpoint)
+
+
+def _estimate_bytes(move: Step, have: Have) -> float:
+    """Estimate the memory of the moved keys from their number or, if they were not counted, from the slot count."""
+    source, slots = shard_view(have, move["at"]), redis_slots.expanded(move["slots"])
+    if "slot_keys" in source:
+        share = sum(source["slot_keys"].get(slot, 0) for slot in slots) / max(1, source["keys"])
+    else:
+        share = len(slots) / max(1, len(own_slots(source))) if source["keys"] else 0
+    return source["memory"] * min(1, share)
+
+
+def _count_slots(moves: list[Step]) -> int:
+    return sum(len(redis_slots.expanded(move["slots"])) for move in moves)
+
+
+def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
+    target, source = have["nodes"][step["to"]], shard_view(have, step["at"])
+    incoming = [move for move in step["moves"] if move["to"] == step["to"]]
+    added = sum(_estimate_bytes(move, have) for move in incoming)
+    # A replica keeps its keys only if it takes over from a primary that leaves. Otherwise it is reset first.
+    shard = shard_view(have, step["to"])
+    keeps_keys = shard is target or any(have["nodes"].get(each["endpoint"]) is shard for each in want["leaving"])
+    memory, slots = (target["memory"], len(own_slots(shard))) if keeps_keys else (0, 0)
+    needed = memory + target.get("overhead", 0) + added + min(added, target.get("backlog_room", 0))
+    limit = target["maxmemory"]
+    if not added or not 0 < limit < needed:
+        return
+    # A cache that already evicts keys loses nothing if the slots have as much memory after the move as before.
+    before = source["maxmemory"] / max(1, len(own_slots(source)))
+    if source.get("evicted") and 0 < before * (1 - CAPACITY_TOLERANCE) <= limit / (slots + _count_slots(incoming)):
+        return
+    host = _host(want, step["to"])
+    yield Risk(
+        f"[CLUSTER_INSUFFICIENT_MEMORY] {host} would need about {size(needed)} after receiving "
+        f"{_count_slots(incoming)} slots, but its maxmemory is {size(limit)}. It would evict keys or reject writes.",
+        "Raise maxmemory with playbooks/redis.yml, or use more shards. Only a backup can restore evicted keys.",
+        host,
+    )
+
+
+def _assess_move(step: Step, want: Want, have: Have) -> Risks:
+    yield from _assess_memory(step, want, have)
+    source, host = shard_view(have, step["at"]), _host(want, step["to"])
+    if source.get("libraries", {}) is None:
+        yield Risk(
+            f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_host(want, step['at'])}, so its function "
+            f"libraries cannot be copied to {host}.",
+            "Wait until the server has loaded its data, and do not rename or deny the FUNCTION command.",
+            want["name"],
+        )
+    users = source.get("users", [])
+    missing = sorted({*users} - {*have["nodes"][step["to"]].get("users", users)})
+    if missing:
+        yield Risk(
+            f"[CLUSTER_USERS_MISSING] {host} lacks the ACL users {', '.join(missing)}. Their clients would lose "
+            "access to the slots that it receives.",
+            f"Declare them in redis_users, or create them on {host} and its replicas.",
+            want["name"],
+        )
+
+
+def _assess_copy(step: Step, want: Want, _have: Have) -> Risks:
+    if step["conflicts"]:
+        yield Risk(
+            f"[CLUSTER_FUNCTION_CONFLICT] The function libraries {', '.join(step['conflicts'])} differ between the "
+            f"primaries. Slots that move from {_host(want, step['at'])} to {_host(want, step['to'])} would run "
+            "different code.",
+            "Load the same version on all primaries with FUNCTION LOAD REPLACE.",
+        )
+
+
+def _assess_failover(step: Step, want: Want, have: Have) -> Risks:
+    replica, host = have["nodes"][step["at"]], _host(want, step["at"])
+    if is_too_small(replica, have["nodes"].get(step["of"], replica)):
+        yield Risk(
+            f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses {size(replica['memory'] + replica.get('overhead', 0))}, but "
+            f"its maxmemory is {size(replica['maxmemory'])}. As a primary it would evict keys or reject writes.",
+            "Raise maxmemory with playbooks/redis.yml. Only a backup can restore evicted keys.",
+            host,
+        )
+
+
+def _assess_replicate(step: Step, want: Want, have: Have) -> Risks:
+    view = have["nodes"][step["at"]]
+    if "held" not in view:
+        # The controller's observation does not count the keys of open slots, which earlier steps move.
+        return
+    own, orphaned = view["knows"][view["id"]], view["keys"] - sum(view["held"].values())
+    if orphaned > 0 and not own["of"] and not own["slots"]:
+        yield Risk(
+            f"[CLUSTER_ORPHANED_KEYS] {_host(want, step['at'])} serves no slots and holds {orphaned} keys, which it "
+            "would lose as a replica.",
+            "Run playbooks/doctor.yml for the commands that return them to their shards, or delete them with FLUSHALL.",
+        )
+
+
+def _assess_forget(step: Step, want: Want, _have: Have) -> Risks:
+    if step.get("slots"):
+        yield Risk(
+            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_host(want, step['at'])}), the primary for "
+            f"{redis_slots.shown(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, and has no "
+            "replica. Reassigning the slots abandons their keys, except those that a running node still holds.",
+            "Bring the node back with its data directory, or reassign the slots and run playbooks/redis_restore.yml.",
+            want["name"],
+        )
+
+
+STEP_HAZARDS = {
+    "number": HARMLESS,
+    "assign": Hazard(
+        Effect.DESTROYS_DATA,
+        safeguard="Only slots without an owner are assigned, and a node that holds keys of a slot receives it.",
+    ),
+    "meet": Hazard(
+        Effect.DESTROYS_DATA,
+        safeguard="No plan can be made while a joining node has conflicting keys or slots: members.refuse_foreign().",
+    ),
+    "replicate": Hazard(Effect.DESTROYS_DATA, _assess_replicate),
+    "fail over": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_failover),
+    "detach": Hazard(
+        Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY,
+        safeguard="Only a replica is reset, and only while its primary and all other declared nodes respond.",
+    ),
+    "copy functions": Hazard(Effect.DESTROYS_DATA, _assess_copy),
+    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_move),
+    "take back": Hazard(Effect.DESTROYS_DATA, safeguard="A conflicting value is saved to a file before it is deleted."),
+    "close": HARMLESS,
+    "forget": Hazard(Effect.DESTROYS_DATA, _assess_forget),
+}

@@ -1,0 +1,111 @@
+"""Membership changes preserve keys and function libraries, or are refused."""
+
+import redis
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from local_redis import PASSWORD, start_cluster, start_cluster_node
+from messages import Message, codes_in, raises
+
+LIBRARY = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
+FAST = {"cluster-node-timeout": 1000, "cluster-require-full-coverage": "no"}
+
+
+def configure(nodes, check=False, **options):
+    def describe(servers):
+        return [{**each.member, "bus_port": each.port + 10000, "machine": each.name, "zone": ""} for each in servers]
+
+    cluster = {"name": "feed", "replicas": 0, "nodes": describe(nodes)}
+    return nodes[0].host.run("redis_cluster", {"cluster": cluster, "password": PASSWORD, "poll": 600, **options}, check)
+
+
+def connect(node):
+    return redis.RedisCluster(node.address, node.port, password=PASSWORD, protocol=2)
+
+
+def fill(node, count, size=1):
+    with connect(node) as client:
+        for number in range(count):
+            client.set(f"key:{number}", "x" * size)
+
+
+def count_keys(nodes):
+    return sum(node.call("DBSIZE") for node in nodes)
+
+
+def test_new_shard_receives_functions(network):
+    nodes = start_cluster(network, 2)
+    for number, node in enumerate(nodes):
+        node.call("FUNCTION", "LOAD", LIBRARY % number)
+    nodes.append(start_cluster_node(network))
+    with raises(ModuleFailed, "CLUSTER_FUNCTION_CONFLICT", "shop"):
+        configure(nodes)
+    nodes[0].call("FUNCTION", "LOAD", "REPLACE", LIBRARY % 1)
+
+    nodes[0].call("ACL", "SETUSER", "billing", "on", ">secret")
+    with raises(ModuleFailed, "CLUSTER_USERS_MISSING", "billing", nodes[2].name):
+        configure(nodes)
+    nodes[2].call("ACL", "SETUSER", "billing", "on", ">secret")
+
+    assert Message("CLUSTER_COPY_FUNCTIONS", "shop", nodes[2].name) in configure(nodes, check=True)["steps"]
+    assert nodes[2].call("FUNCTION", "LIST") == []
+    configure(nodes)
+    assert [node.call("FCALL", "price", 0) for node in nodes] == [1, 1, 1]
+    assert not configure(nodes)["changed"]
+
+
+def test_refuses_to_move_more_than_maxmemory(network):
+    nodes = start_cluster(network, 1)
+    fill(nodes[0], 200, 100_000)
+    small = start_cluster_node(network, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"})
+    nodes.append(small)
+    for check in (True, False):
+        with raises(ModuleFailed, "CLUSTER_INSUFFICIENT_MEMORY", f"cistern_confirm={small.name}"):
+            configure(nodes, check)
+    assert nodes[0].call("DBSIZE") == 200
+    result = configure(nodes, confirm=small.name)
+    assert "CLUSTER_KEYS_EVICTED" in codes_in(result["notes"])
+
+
+def test_reassigns_lost_slots_only_after_confirmation(network):
+    nodes = start_cluster(network, 3, directives=FAST)
+    fill(nodes[0], 90)
+    nodes[0].call("FUNCTION", "LOAD", LIBRARY % 1)
+    _intact, emptied, with_snapshot = nodes
+    with_snapshot.call("SAVE")
+    surviving = count_keys(nodes) - emptied.call("DBSIZE")
+    for node in (emptied, with_snapshot):
+        node.service.kill()
+        (node.data_directory / "nodes.conf").unlink()
+        node.service.start()
+    with raises(ModuleFailed, "CLUSTER_SHARD_LOST", "cistern_confirm=feed"):
+        configure(nodes)
+    assert "CLUSTER_SHARD_LOST" in codes_in(configure(nodes, confirm="feed")["notes"])
+    with connect(nodes[0]) as client:
+        assert sum(client.exists(f"key:{number}") for number in range(90)) == surviving
+    assert emptied.call("FCALL", "price", 0) == 1
+    assert not configure(nodes)["changed"]
+
+
+def test_address_change_requires_a_reachable_cluster_bus(network):
+    deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
+    nodes = deployment.instances
+    fill(nodes[0], 30)
+    for node in nodes:
+        node.address = network.add_host().address
+    assert Message("CLUSTER_BUS_NOT_LISTENING", nodes[0].address) in nodes[0].observe()["wrong"]
+    for node in nodes:
+        node.service.stop()
+    deployment.converge()
+    for node in nodes:
+        assert {shard[2][0] for shard in node.call("CLUSTER", "SLOTS")} == {each.address for each in nodes}
+    assert count_keys(nodes) == 30
+
+
+def test_standalone_server_with_keys_cannot_join(network):
+    deployment = Deployment(network).converge()
+    [server] = deployment.instances
+    server.call("SET", "key", 1)
+    deployment.variables["redis_mode"] = "cluster"
+    assert Message("CLUSTER_JOINING_NODE_HAS_KEYS", server.name, 1) in server.observe()["wrong"]
+    server.service.stop()
+    assert server.observe()["node"]["keys"] == 1

@@ -1,0 +1,62 @@
+"""Removal never discards the only or newest copy of the data."""
+
+import pytest
+from local_host import ModuleFailed
+from local_redis import PASSWORD, start_cluster, start_replica, start_server
+from messages import raises
+from waiting import wait_for
+
+
+def remove(server, remaining=(), mode="replication", check=False, **options):
+    arguments = {"unit": server.unit, "conf": str(server.config_file), "data_dir": str(server.data_directory)}
+    if remaining:
+        members = {"nodes": [each.member for each in remaining], "sentinels": [], "initial": remaining[0].endpoint}
+        arguments["deployment"] = {"name": "cache", "mode": mode, "me": server.endpoint, **members}
+    return server.host.run("redis_remove", {**arguments, "password": PASSWORD, **options}, check)
+
+
+def start_pair(network, mode="replication"):
+    if mode == "cluster":
+        primary, replica = start_cluster(network, shards=1, replicas=1)
+    else:
+        primary = start_server(network)
+        replica = start_replica(network, primary)
+    primary.call("SET", "precious", 1)
+    wait_for(lambda: replica.call("DBSIZE"), 60)
+    return primary, replica
+
+
+def has_snapshot_with_key(server):
+    return any(b"precious" in path.read_bytes() for path in server.data_directory.glob("dump.rdb*"))
+
+
+@pytest.mark.parametrize("mode", ["replication", "cluster"])
+def test_refuses_to_remove_the_last_running_copy(network, mode):
+    primary, replica = start_pair(network, mode)
+    assert remove(replica, [primary], mode, check=True)["changed"]
+    primary.service.kill()
+    for check in (True, False):
+        with raises(ModuleFailed, "REDIS_REMOVAL_LAST_COPY"):
+            remove(replica, [primary], mode, check)
+    assert replica.service.pid
+    remove(replica, [primary], mode, data=True, host=replica.name, confirm=replica.name)
+    assert not replica.service.pid and has_snapshot_with_key(replica)
+
+
+def test_refuses_to_remove_a_stopped_copy_that_is_newer(network):
+    primary, replica = start_pair(network)
+    replica.call("SAVE")
+    replica.service.stop()
+    primary.call("DEL", "precious")
+    assert remove(replica, [primary], check=True, data=True)["changed"]
+    primary.service.restart()
+    with raises(ModuleFailed, "REDIS_REMOVAL_LAST_COPY"):
+        remove(replica, [primary], data=True)
+    assert has_snapshot_with_key(replica)
+
+
+def test_keeps_the_data_of_a_server_without_persistence(network):
+    server = start_server(network)
+    server.call("SET", "precious", 1)
+    remove(server)
+    assert has_snapshot_with_key(server)
