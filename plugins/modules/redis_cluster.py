@@ -17,7 +17,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes, with_blank
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
+    ERRORS,
+    Nodes,
+    as_configured,
+    with_blank,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
 
@@ -126,7 +131,10 @@ class Course:
 
     def steps(self, have: Have) -> list[Step]:
         """Return the next steps. Raises Refused, also for an unconfirmed risk."""
-        expected = with_blank(have) if self.check_mode else have
+        expected = have
+        if self.check_mode and not self.options["balance"]:
+            # A removal changes no settings, so the running limits apply.
+            expected = with_blank(have) if self.want["leaving"] else as_configured(self.want, have)
         steps = plan(self.want, expected)
         if not steps and self.options["balance"]:
             weight = redis_rebalance.weights(self.nodes, have, self.options["balance"])
@@ -199,7 +207,7 @@ class Course:
         """Let the action run the module again."""
         left = moving(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
-        self.result["moving"] = {"message": message, "follow": {"total": total}}
+        self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
     def leave(self):
         """End where somebody took the file away, with no slot marked for a later run but one that is half way."""

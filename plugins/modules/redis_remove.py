@@ -1,15 +1,18 @@
 #!/usr/bin/python
 """Take a server off this machine: an instance that leaves its deployment, or a Sentinel that nobody needs any more."""
 
+import functools
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import let_stop, observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe, plan
 
@@ -20,11 +23,15 @@ description:
   - Stops and disables the unit, sets its configuration aside as C(.removed) and deletes the files of the unit.
   - The data stays, unless O(data=true). Packages and kernel settings stay.
   - Refuses to stop an instance that is primary, or serves slots, while others of its deployment stay.
+  - Removing the only or newest copy of a remaining deployment's data requires O(confirm), and always keeps the files.
   - What a node has of a cluster that goes on is set aside as C(.removed), its data included, so that it can come back
     as a new one.
 author: Cistern (@cistern)
 version_added: 0.1.0
+extends_documentation_fragment:
+  - cistern.core.confirm
 options:
+  host: {description: "The inventory host, which O(confirm) must name.", type: str, default: ''}
   unit: {description: The systemd unit., type: str, required: true}
   conf: {description: Its configuration file., type: path, required: true}
   files: {description: Other files that were made for it., type: list, elements: path, default: []}
@@ -49,6 +56,8 @@ notes: {description: What was left., type: list, returned: always}
 """
 
 SPEC = {
+    **safety.CONFIRM_OPTION,
+    "host": {"type": "str", "default": ""},
     "unit": {"type": "str", "required": True},
     "conf": {"type": "path", "required": True},
     "files": {"type": "list", "elements": "path", "default": []},
@@ -70,15 +79,25 @@ def main():
             # a run would have moved them before
             have["serves"] = []
         steps = plan(want, have)
+        safety.guard(steps, STEP_HAZARDS, want, have)
         if steps and not module.check_mode:
             let_stop(want)
         alone: Want = {**want, "deployment": {}}
-        converge(module, steps, each(apply, describe), lambda: plan(alone, observe(alone)), describe, {"steps": []})
+        converge(
+            module,
+            steps,
+            each(functools.partial(apply, want), describe),
+            lambda: plan(alone, observe(alone)),
+            describe,
+            {"steps": []},
+        )
     except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
         module.fail_json(msg=with_default("[REDIS_REMOVAL_FAILED]", error))
-    suffix = ".removed" if have["membership"] else ""
-    kept = [path + suffix for path in have["data"] if not want["data"]]
-    notes = [f"[REDIS_DATA_KEPT] the data stays: {', '.join(kept)}"] if kept else []
+    actions = {step["what"]: step["do"] for step in steps}
+    kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
+    kept = [path for path in kept if module.check_mode or os.path.exists(path)]
+    recovery = "To recover the keys, start redis-server on a copy of these files with their original names."
+    notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes)
 
 

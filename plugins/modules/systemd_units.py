@@ -5,10 +5,9 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host import files, lock
+from ansible_collections.cistern.core.plugins.module_utils.host import files, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused

@@ -25,7 +25,9 @@ def _apply(step: Step):
     elif step["do"] == "remove":
         os.unlink(step["path"])
     elif step["do"] == "users":
-        subprocess.run(["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS)
+        subprocess.run(
+            ["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS
+        )
     elif step["do"] == "reload":
         systemd.do("daemon-reload")
     elif step["do"] == "stop":

@@ -13,7 +13,8 @@ KEPT = ".before-cistern"
 SHOWN = 4
 # This planner manages auxiliary services and generated files, never a Redis or PostgreSQL server or its data.
 STEP_HAZARDS = dict.fromkeys(
-    ("keep", "stop", "write", "remove", "users", "reload", "start", "restart", "reload unit", "wait", "enable"), HARMLESS
+    ("keep", "stop", "write", "remove", "users", "reload", "start", "restart", "reload unit", "wait", "enable"),
+    HARMLESS,
 )
 
 

@@ -2,6 +2,7 @@
 
 Each run is short, so a lost connection to the host costs nothing; the work goes on in the server or on the host. A run
 whose work goes on returns it under `moving`: C(message), and C(follow), the options by which the next run finds it.
+Its optional C(notes) are added to those of the final result.
 """
 
 import time
@@ -20,13 +21,15 @@ class Progress(ActionBase):
         """Run the module with these options to the end of its work; what it may take is its option `seconds`."""
         began, last_message = time.monotonic(), None
         limit, total = int(args.get("seconds", 3600)), {"steps": [], "changed": False}
+        notes = []
         while True:
             args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
             total = joined(total, result)
             moving = result.get("moving")
             if not moving or result.get("failed"):
-                return total
+                return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
+            notes += moving.get("notes", [])
             args.update(moving.get("follow", {}))
             if moving["message"] != last_message:
                 last_message = moving["message"]
@@ -38,7 +41,5 @@ def joined(total, result):
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")
     last = {key: value for key, value in result.items() if key != "moving"}
-    if total.get("notes"):
-        last["notes"] = list(dict.fromkeys([*total["notes"], *result.get("notes", [])]))
     changed = total["changed"] or bool(result.get("changed"))
     return {**last, "steps": steps, "changed": changed, **({"diff": diff} if diff else {})}

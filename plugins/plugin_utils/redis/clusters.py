@@ -7,8 +7,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import with_blank
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import as_configured
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import Silent, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import strangers
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
@@ -27,6 +28,7 @@ def declared(members, nodes, options):
                 "bus_port": _bus_port(each, options),
                 "machine": " ".join(map(str, each.machine)),
                 "zone": str(each.get("redis_zone", options) or ""),
+                "maxmemory": each.maxmemory(),
                 "guarded": each.guarded,
             }
             for each, node in zip(members, nodes)
@@ -80,18 +82,27 @@ def differing(deployments, observed):
         risks += [
             with_context(f"deployment {name}", _stranger(each)) for each in strangers(deployment, {"nodes": views})
         ]
+        if libraries := functions.find_inconsistent({"nodes": views}):
+            risks.append(
+                f"[CLUSTER_FUNCTIONS_DIFFER] deployment {name}: the function libraries {', '.join(libraries)} are "
+                "missing or different on some primaries. Load them on all primaries with FUNCTION LOAD REPLACE"
+            )
         if any(observed.get(node["host"]) for node in deployment["leaving"]):
             # its machine is there, and the node was not asked: the run does
             found.append(name)
             continue
         try:
-            if plan(deployment, with_blank({"nodes": views})):
+            have = as_configured(deployment, {"nodes": views})
+            if steps := plan(deployment, have):
+                # The first node's host runs the module, so its confirmations apply.
+                first = observed[deployment["nodes"][0]["host"]].get("instance") or {}
+                hazards.guard(steps, deployment, have, first.get("confirm", ()))
                 found.append(name)
         except Silent:
             # the run may start them
             found.append(name)
         except Refused as error:
-            wrong.append(with_context(f"deployment {name}", error))
+            wrong += [with_context(f"deployment {name}", reason) for reason in error.args]
     return found, wrong, risks
 
 

@@ -9,7 +9,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import links as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import by_deployment, linked
@@ -96,7 +95,7 @@ def _members(deployment, members, options):
                 f"[REDIS_BIND_REQUIRED] {each.name} is at the name {each.address()}; write redis_bind, "
                 "the addresses to listen on"
             )
-    limits = {each.name: _limit(each) for each in members}
+    limits = {each.name: each.maxmemory() for each in members}
     biggest = max(limits, key=lambda host: limits[host] or float("inf"))
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
@@ -246,10 +245,3 @@ def _is_ip(address):
         return bool(ipaddress.ip_address(address))
     except ValueError:
         return False
-
-
-def _limit(instance):
-    try:
-        return redis_directives.size_in_bytes(instance.directives().get("maxmemory") or 0)
-    except ValueError:
-        return 0

@@ -6,6 +6,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.text import size_in_bytes
 
 # The bus of a node of a cluster is so far above its port, where nothing else is written.
 BUS = 10000
@@ -144,6 +145,13 @@ class Instance(typing.NamedTuple):
         if not modes.of(self.mode()).has_slots:
             return 0
         return integer(self.directives().get("cluster-port"), 0) or integer(self.get("redis_port", options), 0) + BUS
+
+    def maxmemory(self):
+        """Return maxmemory in bytes. An invalid value, which the validation of settings reports, counts as 0."""
+        try:
+            return size_in_bytes(self.directives().get("maxmemory") or 0)
+        except ValueError:
+            return 0
 
     def sentinel_password(self):
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))

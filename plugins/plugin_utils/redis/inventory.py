@@ -8,7 +8,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup a
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks as redis_deployment_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import sharing as redis_sharing
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -142,7 +141,7 @@ def _memory(instances, options):
     """Yield (refuse, sentence, names) where a machine may not have the memory that its instances may take."""
     for group in _by_machine(instances).values():
         total = next((instance.facts["memory_mb"] for instance in group if instance.facts), None)
-        limits = {instance.name: _limit(instance) for instance in group}
+        limits = {instance.name: instance.maxmemory() >> 20 for instance in group}
         if total is None:
             continue
         for name, limit in limits.items():
@@ -176,11 +175,3 @@ def _memory(instances, options):
                 ),
                 list(limits),
             )
-
-
-def _limit(instance):
-    """Return maxmemory in MiB; 0 also for one that is not a size, which the check of the settings tells."""
-    try:
-        return redis_directives.size_in_bytes(instance.directives().get("maxmemory") or 0) >> 20
-    except ValueError:
-        return 0

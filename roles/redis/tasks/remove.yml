@@ -30,6 +30,8 @@
     conf: "{{ __redis_conf.path }}"
     files: "{{ __redis_instance_files | selectattr('template', 'defined') | map(attribute='path') }}"
     data: "{{ redis_remove_data | default(false) }}"
+    host: "{{ inventory_hostname }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     data_dir: "{{ redis_data_dir }}"
     deployment: >-
       {{ dict(__redis_check.deployments[redis_deployment], me=__redis_check.leaving.instances[inventory_hostname].endpoint)

@@ -12,6 +12,7 @@ from waiting import wait_for
 
 JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/joined.yml")]
 WITH_APP = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/app.yml")]
+LIBRARY = "#!lua name=numbers\nredis.register_function('one', function() return 1 end)"
 
 
 def server_info(cluster, field):
@@ -59,10 +60,13 @@ def test_cache_invalidation_fails_if_a_primary_is_excluded(playbook, cluster):
 
 def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluster):
     joined = instances.read([inventory, JOINED[1]])
+    for primary in cluster.primaries():
+        cluster.call(primary, "FUNCTION", "LOAD", "REPLACE", LIBRARY)
     with cluster.load() as load:
         load.wait_steady()
         playbook.run(options=JOINED)
         assert sorted(len(cluster.slots(node)) for node in joined.values()) == [0] * 4 + [SLOTS // 4] * 4
+        assert [cluster.call(node, "FCALL", "one", 0) for node in joined.values() if cluster.slots(node)] == [1] * 4
         playbook.run({"redis_remove": "feed7,feed8"}, JOINED, name="redis_remove")
         assert not joined["feed7"].role() and not joined["feed8"].role()
         load.wait_steady()

@@ -15,11 +15,12 @@ import re
 import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves, placement
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, moves, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import Silent, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import strangers
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import differing
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
 
@@ -77,6 +78,12 @@ def state(case):
     return {"name": "feed", "replicas": 1, "rebalance": True, **wanted}, SimulatedCluster(servers)
 
 
+def guarded_plan(want, have, confirm=()):
+    steps = plan(want, have)
+    hazards.guard(steps, want, have, confirm)
+    return steps
+
+
 def test_there_are_cases():
     assert len(CASES) >= 40
 
@@ -92,10 +99,10 @@ def test_plan(path):
         assert found == case["strangers"]
     if "refused" in case:
         with messages.raises(Refused, *case["refused"]) as caught:
-            plan(want, have)
+            guarded_plan(want, have)
         assert isinstance(caught.value, LosesData) == case.get("loses_data", False)
         return
-    steps = plan(want, have)
+    steps = guarded_plan(want, have)
     assert [describe(step, hosts) for step in steps] == messages.expected(case["steps"])
     for step, entry in zip(steps, case["steps"]):
         # A message also matches if it contains additional nodes.
@@ -175,14 +182,76 @@ def test_no_other_arrangement_of_replicas_costs_less(seed):
     assert cost(found) == min(map(cost, others))
 
 
-@pytest.mark.parametrize(("most", "refused"), [(100, True), (200, False), (0, False)])
-def test_those_that_stay_can_hold_the_keys(most, refused):
-    want, cluster = state({"want": {"nodes": ["r2", "r3", "r5", "r6"], "leaving": ["r1", "r4"]}})
+SHRINKING = {"want": {"nodes": ["r2", "r3", "r5", "r6"], "leaving": ["r1", "r4"]}}
+GROWING = {"want": {"nodes": [*USUAL, "r7", "r8"]}, "servers": {"r7": {}, "r8": {}}}
+
+
+def with_data(case, **fields):
+    """Return (want, have) of a case in which each node holds 100 MiB."""
+    want, cluster = state(case)
     have = cluster.observe(want)
     for view in have["nodes"].values():
-        view.update(memory=100 << 20, maxmemory=most << 20)
+        view.update(memory=100 << 20, keys=int(view["id"] in USUAL), **fields)
+    return want, have
+
+
+@pytest.mark.parametrize(
+    ("case", "limit", "evicted", "refused"),
+    [
+        (SHRINKING, 140, 0, True),
+        (SHRINKING, 100, 1, True),
+        (SHRINKING, 160, 0, False),
+        (SHRINKING, 0, 0, False),
+        # Each of three sources sends 25 MiB.
+        (GROWING, 150, 0, True),
+        # Clients of a full cache fill the new shard during the migration.
+        (GROWING, 100, 1, False),
+    ],
+)
+def test_targets_must_have_room_for_their_slots(case, limit, evicted, refused):
+    want, have = with_data(case, maxmemory=limit << 20, evicted=evicted)
     if refused:
-        with messages.raises(Refused, "CLUSTER_INSUFFICIENT_MEMORY", [300, 200], 2):
-            plan(want, have)
+        with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", limit):
+            guarded_plan(want, have)
     else:
-        assert {step["do"] for step in plan(want, have)} >= {"move"}
+        assert "move" in {step["do"] for step in guarded_plan(want, have)}
+
+
+def test_does_not_promote_a_replica_with_too_little_memory():
+    want, have = with_data({})
+    have["nodes"][endpoint_of("r4")]["maxmemory"] = 50 << 20
+    with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", "cistern_confirm=r4"):
+        hazards.guard([{"do": "fail over", "at": endpoint_of("r4"), "of": endpoint_of("r1")}], want, have)
+
+
+def test_detached_replicas_receive_functions_again():
+    want, have = with_data({"want": {"replicas": 0}}, libraries={"shop": "v1"})
+    targets = [step["to"] for step in guarded_plan(want, have) if step["do"] == "copy functions"]
+    assert sorted(targets) == [endpoint_of(host) for host in ("r4", "r5", "r6")]
+
+
+def validate(want, have, stopped, confirm=()):
+    """Return the controller's errors. `stopped` has the observations of stopped nodes by host."""
+    views = {node["host"]: have["nodes"][node["endpoint"]] for node in want["nodes"]}
+    views |= {host: {"answers": False, "why": "stopped", **fields} for host, fields in stopped.items()}
+    observed = {host: {"instance": {"node": view, "confirm": confirm}} for host, view in views.items()}
+    return differing({"feed": {**want, "mode": "cluster"}}, observed)[1]
+
+
+def test_controller_distinguishes_a_stopped_shard_from_a_reinstalled_one():
+    want, have = with_data({})
+    assert validate(want, have, {host: {"is_member": True} for host in ("r1", "r4")}) == []
+    reinstalled = {host: {"is_member": False} for host in ("r1", "r4")}
+    assert validate(want, have, reinstalled) == [messages.Message("CLUSTER_SHARD_LOST", "r1", "0-5460")]
+    assert validate(want, have, reinstalled, ["feed"]) == []
+
+
+def test_controller_checks_new_nodes_before_they_start():
+    want, cluster = state({"want": GROWING["want"]})
+    have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
+    assert validate(want, have, {}) == []
+    errors = validate(want, have, {"r7": {"is_member": False, "keys": 5000}})
+    assert errors == [messages.Message("CLUSTER_JOINING_NODE_HAS_KEYS", "r7", 5000)]
+    for node in want["nodes"][-2:]:
+        node["maxmemory"] = 50 << 20
+    assert validate(want, have, {}) == [messages.Message("CLUSTER_INSUFFICIENT_MEMORY", 50)]

@@ -9,7 +9,7 @@ import random
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import Silent, plan
 from simulated_cluster import Server, SimulatedCluster
@@ -237,7 +237,9 @@ class State:
     def run(self, commands=None):
         """Take what the module would in one run; return whether nothing is left. It is cut off after so many."""
         for _round in range(ROUNDS):
-            steps = plan(self.want, self.cluster.observe(self.want))
+            have = self.cluster.observe(self.want)
+            steps = plan(self.want, have)
+            hazards.guard(steps, self.want, have)
             if not steps:
                 return True
             self.unserved.clear()

@@ -163,6 +163,14 @@ def test_what_a_killed_run_began_is_seen_and_followed():
     assert not tasks.follow(server)
 
 
+def test_wait_for_a_stuck_migration_has_a_deadline(monkeypatch):
+    monkeypatch.setattr(tasks, "TIMEOUT_SECONDS", 0)
+    server = Server()
+    server.task = status(state="wait-stream-eof")
+    with messages.raises(TimeoutError, "CLUSTER_MIGRATION_TIMEOUT", "wait-stream-eof"):
+        tasks.follow(server)
+
+
 def test_what_fails_again_and_again_is_not_waited_for():
     server = Server()
     server.task = status(state="failed")

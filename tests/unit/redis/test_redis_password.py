@@ -39,7 +39,10 @@ def params(**more):
 def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
     steps = redis_password.plan(server, params())
-    assert list(map(redis_password.describe, steps)) == [Message("ACL_ADD_PASSWORD", "default"), Message("ACL_ADD_PASSWORD", "chat")]
+    assert list(map(redis_password.describe, steps)) == [
+        Message("ACL_ADD_PASSWORD", "default"),
+        Message("ACL_ADD_PASSWORD", "chat"),
+    ]
     redis_password.take(server, steps)
     # a primary that has failed to accept it would refuse its replicas
     assert server.settings["masterauth"] == "the old one"

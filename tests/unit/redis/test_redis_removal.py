@@ -27,6 +27,9 @@ def have(**more):
         "decision": None,
         "serves": [],
         "membership": [],
+        "state": None,
+        "stored": None,
+        "primary": None,
         **more,
     }
 
@@ -104,7 +107,7 @@ def test_what_a_cluster_goes_on_without_does_not_come_back_with_its_node():
     [
         ("", True, ["dump.rdb"]),
         ("save 900 1\ndbfilename feed.rdb\n", True, ["feed.rdb"]),
-        ('save ""\n', True, []),
+        ('save ""\n', True, ["dump.rdb"]),
         ("", False, []),
     ],
 )

@@ -48,6 +48,7 @@ class Run:
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
         last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
         for endpoint, step in last.items():
+            self._wait_serving(step["at"], endpoint)
             task = tasks.getting(self.nodes.client(endpoint))
             # what it is just getting takes no mark
             slots = [slot for slot in redis_slots.expanded(step["slots"]) if not task or slot not in task.slots]
@@ -151,11 +152,14 @@ class Run:
 
     # -- slots
 
-    def _wait_serving(self, *endpoints):
-        """Wait until nodes take writes: one that has just joined holds the cluster for failed for some seconds."""
+    def _wait_serving(self, source, target):
+        """Wait until both nodes accept writes and know the source's slots, which takes a new node a few seconds.
+
+        A node ignores ownership updates for a slot that it imports, so a slot marked too early stays unassigned there.
+        """
         until = time.monotonic() + KNOWN
-        for endpoint in endpoints:
-            while not self.nodes.view(endpoint).get("ok"):
+        for endpoint in (source, target):
+            while not _is_ready(self.nodes.view(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
                         f"[CLUSTER_STATE_FAIL] after {KNOWN} s {self.nodes.hosts[endpoint]} holds the cluster for "
@@ -244,6 +248,12 @@ class Run:
             except ERRORS as error:
                 if "Unknown node" not in str(error):
                     raise
+
+
+def _is_ready(view, source_id: str) -> bool:
+    source = view.get("knows", {}).get(source_id, {})
+    # A source that has become a replica makes the move fail, which causes a new plan.
+    return bool(view.get("ok") and (source.get("slots") or source.get("of")))
 
 
 def _address(name: str) -> str:

@@ -14,6 +14,8 @@ class Member(Node):
     bus_port: int
     machine: str
     zone: str
+    # as declared, in bytes
+    maxmemory: int
 
 
 class Want(typing.TypedDict):

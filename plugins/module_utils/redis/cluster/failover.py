@@ -104,11 +104,15 @@ def hand_over(deployment, passwords) -> None:
     replicas = [
         endpoint
         for endpoint, view in views.items()
-        if view["knows"][view["id"]]["of"] == views[me]["id"] and view["linked"] and not view["syncs"]
+        if view["knows"][view["id"]]["of"] == views[me]["id"]
+        and view["linked"]
+        and not view["syncs"]
         and not hazards.is_too_small(view, views[me])
     ]
     if not replicas:
-        raise Failed(f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no synchronized replica with enough maxmemory")
+        raise Failed(
+            f"[CLUSTER_NO_FAILOVER_CANDIDATE] {nodes.hosts[me]} has no synchronized replica with enough maxmemory"
+        )
     take_over(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 
 

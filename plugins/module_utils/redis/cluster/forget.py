@@ -35,7 +35,9 @@ def without_nodes(have: Have, ids: list[str]) -> Have:
     views = {endpoint: view.copy() for endpoint, view in have["nodes"].items()}
     for view in views.values():
         if view["answers"]:
-            view["knows"] = {name: each for name, each in view["knows"].items() if name not in ids or name == view["id"]}
+            view["knows"] = {
+                name: each for name, each in view["knows"].items() if name not in ids or name == view["id"]
+            }
     return {"nodes": views}
 
 

@@ -41,7 +41,9 @@ def add_copy_steps(steps: list[Step], have: Have) -> list[Step]:
     def copy(source, target, names):
         if names:
             conflicts = [name for name in names if name in loaded[target]]
-            result.append({"do": "copy functions", "at": source, "to": target, "libraries": names, "conflicts": conflicts})
+            result.append(
+                {"do": "copy functions", "at": source, "to": target, "libraries": names, "conflicts": conflicts}
+            )
             loaded[target].update({name: loaded[source][name] for name in names})
 
     for step in steps:

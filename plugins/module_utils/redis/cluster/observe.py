@@ -6,14 +6,19 @@ import typing
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, tasks
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Known, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Known, NodeView, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parsed
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, own_slots, serving_views, unserved
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import (
+    answering,
+    own_slots,
+    serving_views,
+    unserved,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
@@ -48,7 +53,8 @@ def view(client, info=None) -> NodeView:
         "version": state["version"],
         "memory": max(0, info["used_memory"] - overhead),
         "overhead": overhead - info["mem_not_counted_for_evict"],
-        "backlog_room": max(0, info["repl_backlog_size"] - info["mem_replication_backlog"]) * info["repl_backlog_active"],
+        "backlog_room": max(0, info["repl_backlog_size"] - info["mem_replication_backlog"])
+        * info["repl_backlog_active"],
         "maxmemory": info["maxmemory"],
         "evicted": info["evicted_keys"],
         "libraries": functions.read_digests(client, info),
@@ -98,7 +104,9 @@ class Nodes:
             client, slots = self.client(endpoint), own_slots(each)
             users = redis_users.of_server(client)
             each["users"] = [
-                name for name, rules in users.items() if "on" in rules.split() and not name.startswith(redis_users.PREFIX)
+                name
+                for name, rules in users.items()
+                if "on" in rules.split() and not name.startswith(redis_users.PREFIX)
             ]
             counts = client.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
@@ -130,6 +138,15 @@ def with_blank(have: Have) -> Have:
             # A node claims the slots of the keys that it loads. It can keep them in a new cluster or in its own shard.
             keys = each.get("keys", 0) if serving_views(have) and endpoint not in known else 0
             views[endpoint] = {**blank(endpoint), "keys": keys}
+    return {"nodes": views}
+
+
+def as_configured(want: Want, have: Have) -> Have:
+    """Return the views as they will be once the run has started new nodes and applied the declared maxmemory."""
+    views = {endpoint: each.copy() for endpoint, each in with_blank(have)["nodes"].items()}
+    for member in want["nodes"]:
+        if "maxmemory" in member:
+            views[member["endpoint"]]["maxmemory"] = member["maxmemory"]
     return {"nodes": views}
 
 

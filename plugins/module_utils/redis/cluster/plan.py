@@ -10,7 +10,13 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import forget, functions, open_slots, placement, spread
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import (
+    forget,
+    functions,
+    open_slots,
+    placement,
+    spread,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import (

@@ -178,7 +178,8 @@ def _apart(views: dict[str, NodeView], members: list[str]) -> list[str]:
     return [
         endpoint
         for endpoint, view in views.items()
-        if not theirs <= set(view["knows"]) or not all(view["id"] in views[each]["knows"] for each in members)
+        if not theirs <= set(view["knows"])
+        or not all(view["id"] in views[each]["knows"] for each in members)
         or any(_has_old_address(views[each]["knows"][view["id"]], endpoint) for each in members)
     ]
 

@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import cluster_node
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import StillInUse
@@ -35,7 +36,7 @@ def drift(want: Want) -> dict:
     try:
         have, steps = planned(want, redis_server.Link())
         moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
-        wrong += closed_to(want, have)
+        wrong += closed_to(want, have) + cluster_node.check_bus(want, have)
         health = redis_health.of_instance(want, have)
         # where something differs, the change proves it
         health["instance"] += [] if steps else redis_prove.closed_now(want, have)
@@ -50,7 +51,7 @@ def drift(want: Want) -> dict:
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
             **role(have),
-            **of_cluster(have),
+            **cluster_node.report(want, have),
         }
     except LosesData as error:
         wrong += error.args
@@ -74,11 +75,6 @@ def _left_by_a_run(want: Want, have: Have):
     """Return the settings of its file; those that a package has just brought say nothing of a deployment."""
     found = have["files"].get(want["conf"]["path"])
     return have["on_disk"] if found and redis_conf.MARK in (found["text"] or "") else None
-
-
-def of_cluster(have: Have) -> dict:
-    """Return what a node says of its cluster, as a part of the result: the controller puts that of all together."""
-    return {"node": have["node"]} if have["node"] else {}
 
 
 def role(have: Have) -> dict[str, typing.Any]:

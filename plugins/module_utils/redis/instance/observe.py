@@ -1,7 +1,7 @@
 """What there is of a Redis instance on this machine: files, unit, kernel, the server's values. Reads only."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, kernel, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.members import describe_joining_keys
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import View
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
@@ -88,6 +89,8 @@ def observe(want: Want, link: Link) -> Have:
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()
+            if not info["cluster_enabled"]:
+                _refuse_standalone(want, have)
             view = redis_cluster.view(link.client, info)
             have["state"] = redis_topology.node_state(info)
             have["node"] = redis_tls.node_by_one_door(view, want["deployment"]["nodes"])
@@ -96,6 +99,14 @@ def observe(want: Want, link: Link) -> Have:
             lambda: look(want, have, link), want["deployment"], want["patience"]
         )
     return have
+
+
+def _refuse_standalone(want: Want, have: Have):
+    if have["keys"]:
+        raise LosesData(describe_joining_keys(want["host"], have["keys"], want["deployment_name"]))
+    raise Refused(
+        f"[CLUSTER_MODE_DISABLED] cluster-enabled is off. Stop it with `systemctl stop {want['unit']}` and rerun."
+    )
 
 
 def _judge_files(want: Want):

@@ -3,13 +3,19 @@
 import contextlib
 import os
 import shutil
+import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Step
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import connect
 
 
-def apply(step: Step) -> None:
+def apply(want: Want, step: Step) -> None:
     """Take one step. A file that is to go may be gone: a server writes no snapshot of nothing."""
+    if step["do"] == "save":
+        redis_server.save(connect(want))
+        return
     with contextlib.suppress(FileNotFoundError):
         _apply(step)
 
@@ -21,8 +27,8 @@ def _apply(step: Step) -> None:
     elif do == "reload units":
         systemd.do("daemon-reload")
     elif do == "set aside":
-        if os.path.isdir(what + ".removed"):
-            shutil.rmtree(what + ".removed")
+        if os.path.lexists(what) and os.path.lexists(what + ".removed"):
+            os.rename(what + ".removed", f"{what}.removed-before-{time.time_ns()}")
         os.replace(what, what + ".removed")
     elif os.path.isdir(what):
         shutil.rmtree(what)

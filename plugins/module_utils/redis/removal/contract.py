@@ -5,7 +5,8 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitState
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
+from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, NodeState
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
 
 
@@ -19,6 +20,8 @@ class Want(typing.TypedDict):
     deployment: Deployment
     password: str
     sentinel_password: str
+    host: str
+    confirm: list[str]
 
 
 class Have(typing.TypedDict):
@@ -29,6 +32,11 @@ class Have(typing.TypedDict):
     # slots that it serves as a node of a cluster, None where it does not say; its part of that is of no use without it
     serves: list[str] | None
     membership: list[str]
+    # the data of a server that responds, or else of its files
+    state: NodeState | None
+    stored: DataFiles | None
+    # the primary that must have this instance's data; None if no data has to remain in the deployment
+    primary: NodeState | None
 
 
 class Step(typing.TypedDict):

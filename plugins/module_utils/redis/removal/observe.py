@@ -1,5 +1,7 @@
 """What there is of a server that is to leave its machine, and who is primary of its deployment. Reads only."""
 
+from __future__ import annotations
+
 import contextlib
 import glob
 import os
@@ -8,21 +10,24 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files, sy
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
+from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
+
+NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
 
 def observe(want: Want) -> Have:
     """Return what there is of it on this machine, and who is primary of its deployment."""
-    text = files.observe([want["conf"]])[want["conf"]]
-    conf = text["text"] if text else ""
+    conf = _read_conf(want)
     unit = systemd.observe(want["unit"])
     if want["deployment"] and unit["active"] == "active":
         _refuse_between_steps(want["deployment"], conf)
+    state = _observe_state(want) if want["data_dir"] and unit["active"] == "active" else None
     have: Have = {
         "unit": unit,
         "files": [path for path in [want["conf"], *want["files"]] if os.path.lexists(path)],
@@ -30,7 +35,13 @@ def observe(want: Want) -> Have:
         "decision": None,
         "serves": [],
         "membership": [],
+        "state": state,
+        "stored": None,
+        "primary": None,
     }
+    if want["deployment"] and want["data_dir"] and not state:
+        settings = {name: redis_conf.value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
+        have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
     passwords = [want["password"], redis_conf.value(conf, "requirepass")]
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
         view = Nodes([_itself(want["deployment"])], passwords).view(want["deployment"]["me"])
@@ -38,11 +49,53 @@ def observe(want: Want) -> Have:
         path = os.path.join(want["data_dir"], redis_conf.value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
         have["data"] = [each for each in have["data"] if each != path]
+        have["primary"] = _observe_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
-        _seen, have["decision"] = redis_topology.settle(
+        seen, decision = redis_topology.settle(
             lambda: _look(want["deployment"], passwords, want["sentinel_password"]), want["deployment"]
         )
+        have["decision"] = decision
+        primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
+        have["primary"] = primary if primary.get("role") == "primary" else NO_PRIMARY
     return have
+
+
+def _read_conf(want: Want) -> str:
+    """Return the text of the configuration file, which an earlier removal may have renamed."""
+    found = files.observe([want["conf"], want["conf"] + ".removed"])
+    return next((each["text"] for each in found.values() if each), "")
+
+
+def connect(want: Want):
+    """Return a client of the local instance. Raises ERRORS."""
+    conf = _read_conf(want)
+    addresses = [address.lstrip("-") for address in redis_conf.value(conf, "bind", "127.0.0.1").split()]
+    ports = redis_server.ports(
+        {"port": redis_conf.value(conf, "port", "6379"), "tls-port": redis_conf.value(conf, "tls-port", "0")}
+    )
+    return redis_server.connect(addresses, ports, [want["password"], redis_conf.value(conf, "requirepass")], 0)
+
+
+def _observe_state(want: Want) -> NodeState | None:
+    try:
+        return redis_topology.node_state(connect(want).info())
+    except ERRORS:
+        return None
+
+
+def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
+    """Return the state of the primary of this node's shard, or None if the node belongs to no shard with slots."""
+    nodes = Nodes([*deployment["nodes"], *deployment.get("leaving", [])], passwords)
+    views = answering(nodes.observe())
+    if not views:
+        return NO_PRIMARY
+    knows = max((view["knows"] for view in views.values()), key=len)
+    own = [name for name, each in knows.items() if name == own_id or each["endpoint"] == deployment["me"]]
+    primaries = {knows[name]["of"] or name for name in own} & {name for name, each in knows.items() if each["slots"]}
+    for endpoint, view in views.items():
+        if view["id"] in primaries:
+            return redis_topology.node_state(nodes.client(endpoint).info())
+    return NO_PRIMARY if primaries else None
 
 
 def _refuse_between_steps(deployment: Deployment, conf):
@@ -66,9 +119,8 @@ def _look(deployment: Deployment, passwords, sentinel_password):
 def let_stop(want: Want) -> None:
     """Wait until an instance that leaves others behind can be ended, if it answers."""
     if want["deployment"]:
-        me = _itself(want["deployment"])
-        with contextlib.suppress(OSError, redis_server.RedisError, redis_server.WrongPassword):
-            redis_server.let_stop(redis_server.reach(me["address"], me["port"], [want["password"]], 10))
+        with contextlib.suppress(*ERRORS):
+            redis_server.let_stop(connect(want))
 
 
 def _itself(deployment: Deployment) -> Node:
@@ -79,7 +131,7 @@ def _itself(deployment: Deployment) -> Node:
 def data(folder, text, runs):
     """Return the files of data of an instance; other instances may have theirs below the same folder.
 
-    One that runs has its snapshot among them: it writes that when it stops, unless `save` is empty.
+    One that runs has its snapshot among them: the shutdown or the removal may still write it.
     """
     usual_names = {
         "dbfilename": "dump.rdb",
@@ -89,6 +141,6 @@ def data(folder, text, runs):
     }
     names = {name: redis_conf.value(text, name, usual) for name, usual in usual_names.items()}
     found = {path for pattern in names.values() for path in glob.glob(os.path.join(folder, pattern))}
-    if runs and redis_conf.value(text, "save", "as the server has it"):
+    if runs:
         found.add(os.path.join(folder, names["dbfilename"]))
     return sorted(found)

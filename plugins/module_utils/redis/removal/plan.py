@@ -3,8 +3,10 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import describe_unique_data
 
 ACTIONS = {
+    "save": "[REDIS_SAVE_SNAPSHOT] save a snapshot of",
     "stop": "[UNIT_STOP] stop",
     "disable": "[UNIT_DISABLE] disable",
     "set aside": "[FILE_RENAME] set aside",
@@ -36,6 +38,10 @@ def plan(want: Want, have: Have) -> list[Step]:
             "Nothing was removed; run again, which moves them first."
         )
     steps: list[Step] = []
+    is_unique = bool(describe_unique_data(have))
+    deletes = want["data"] and not is_unique
+    if have["state"] and have["state"]["keys"] and not deletes and (is_unique or not want["deployment"]):
+        steps.append({"do": "save", "what": want["unit"]})
     if have["unit"]["active"] not in ("inactive", "failed"):
         steps.append({"do": "stop", "what": want["unit"]})
     if have["unit"]["enabled"] == "enabled":
@@ -43,11 +49,10 @@ def plan(want: Want, have: Have) -> list[Step]:
     steps += [{"do": "set aside" if path == want["conf"] else "delete", "what": path} for path in have["files"]]
     if set(have["files"]) & set(want["files"]):
         steps.append({"do": "reload units", "what": ""})
-    if have["membership"]:
-        # a node that came back with these would bring what the cluster has long changed
-        kept = [] if want["data"] else have["data"]
-        steps += [{"do": "set aside", "what": path} for path in [*have["membership"], *kept]]
-    return steps + [{"do": "delete", "what": path} for path in have["data"] if want["data"]]
+    # A cluster node that started again with its old files would bring back outdated slots and keys.
+    renamed = have["data"] if not deletes and (have["membership"] or want["data"]) else []
+    steps += [{"do": "set aside", "what": path} for path in [*have["membership"], *renamed]]
+    return steps + [{"do": "delete", "what": path} for path in have["data"] if deletes]
 
 
 def describe(step: Step) -> str:

@@ -1,4 +1,4 @@
-refused: [CLUSTER_SHARD_LOST, 5461, 0-5460, feed, 192.0.2.1, 6379]
+refused: [CLUSTER_SHARD_LOST, 5461, 0-5460, feed, r1]
 loses_data: true
 servers:
   r1: {epoch: 0, slots: [], knows: []}

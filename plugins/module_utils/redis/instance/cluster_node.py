@@ -1,0 +1,63 @@
+"""Observations of a Redis Cluster node that are only possible on its own host. Reads only."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import socket
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+
+CONNECT_TIMEOUT_SECONDS = 2
+
+
+def report(want: Want, have: Have) -> dict:
+    """Return {node, confirm} for the controller, which plans with the views of all nodes; {} in other modes."""
+    if not want["deployment"] or not modes.of_deployment(want["deployment"]).has_slots:
+        return {}
+    return {"node": have["node"] or _view_stopped(want, have), "confirm": want["confirm"]}
+
+
+def _view_stopped(want: Want, have: Have) -> NodeView:
+    conf = want["conf"]["content"]
+    path = os.path.join(redis_conf.value(conf, "dir"), redis_conf.value(conf, "cluster-config-file", "nodes.conf"))
+    found, data = files.observe([path])[path], have["data"]
+    lines = (found["text"] or "").splitlines() if found else []
+    return {
+        "answers": False,
+        "why": "its server is not running",
+        "is_member": any("@" in line and "myself" not in line for line in lines),
+        "keys": data["keys"] if data else 0,
+    }
+
+
+def check_bus(want: Want, have: Have) -> list[str]:
+    """Return an error if a live change would announce an address at which the cluster bus does not listen.
+
+    CONFIG SET bind and port reopen only the client sockets (applyBind and updatePort in src/config.c).
+    """
+    running, wanted = have["running"], have["wanted"]
+    if not running or not have["node"]:
+        return []
+    # Port 0 is a step of the migration to TLS, which keeps the bus port.
+    values = [{running[name], wanted[name]} for name in ("bind", "cluster-announce-ip", "port")]
+    if all(len(pair) == 1 or "0" in pair for pair in values):
+        return []
+    [node] = [typing.cast("Member", each) for each in want["deployment"]["nodes"] if each["host"] == want["host"]]
+    address, port = node["address"], node["bus_port"]
+    # Other errors prove nothing: a host may be unable to reach its own address behind NAT.
+    with contextlib.suppress(OSError):
+        try:
+            socket.create_connection((address, port), CONNECT_TIMEOUT_SECONDS).close()
+        except ConnectionRefusedError:
+            return [
+                f"[CLUSTER_BUS_NOT_LISTENING] The cluster bus does not listen on {address} port {port}, and Redis "
+                "cannot move it while running, so the other nodes would lose this node. Stop it with `systemctl stop "
+                f"{want['unit']}` and rerun. Switch a primary over first; see docs/redis-cluster.md."
+            ]
+    return []

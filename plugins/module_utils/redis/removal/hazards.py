@@ -1,0 +1,56 @@
+"""Data-safety classification of the steps of a removal. Pure."""
+
+from __future__ import annotations
+
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
+
+
+def describe_unique_data(have: Have) -> str:
+    """Return the amount of data on the instance if its primary may lack some of it, otherwise ""."""
+    state, stored, primary = have["state"], have["stored"], have["primary"]
+    if primary and state and (state["keys"] or state["loading"]):
+        is_copy = _contains(primary, state["history"][0], state["offset"], state["keys"])
+        return "" if is_copy else f"{state['keys']} keys"
+    if primary and stored and stored["has_data"]:
+        is_copy = _contains(primary, stored["replication_id"], stored["offset"], stored["keys"])
+        return "" if is_copy else data_files.describe(stored)
+    return ""
+
+
+def _contains(primary: NodeState, replication_id: str | None, offset: int, keys: int) -> bool:
+    """Whether the primary's data descends from a copy. Unrelated or diverged histories are compared by key count."""
+    if not primary["answers"]:
+        return False
+    current, previous = primary["history"]
+    if replication_id == current or (replication_id == previous and offset < primary["shared"]):
+        return True
+    return primary["keys"] >= max(1, keys)
+
+
+def _assess_last_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
+    primary, amount = have["primary"], describe_unique_data(have)
+    if primary and amount:
+        name = want["deployment"]["name"]
+        others = f"its primary has only {primary['keys']} keys" if primary["answers"] else "no primary responds"
+        yield Risk(
+            f"[REDIS_REMOVAL_LAST_COPY] {want['host'] or want['unit']} may hold the only or newest copy of data of "
+            f"{name}: it has {amount}, and {others}.",
+            "Repair the deployment with playbooks/redis.yml first. A confirmed removal keeps the data files.",
+            want["host"] or name,
+        )
+
+
+_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _assess_last_copy)
+STEP_HAZARDS = {
+    "save": HARMLESS,
+    "stop": _REMOVES_COPY,
+    "disable": _REMOVES_COPY,
+    "set aside": _REMOVES_COPY,
+    "delete": _REMOVES_COPY,
+    "reload units": HARMLESS,
+}
