@@ -59,7 +59,7 @@ def main():
         text = json.dumps({"set": module.params["moment"]})
         Programs(unit, os.path.dirname(path)).lay("request.json", text.encode())
     try:
-        systemd.do("start", unit)
+        systemd.do("start", unit, seconds=None)
     except RuntimeError as error:
         found = _read(path)
         text = found["text"] if found != before and "text" in found else str(error)

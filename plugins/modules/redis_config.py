@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.apply import (
     STEP_FAILURES,
@@ -35,6 +36,8 @@ description:
     A restart happens only for what it cannot, and names those directives.
   - The new redis.conf is read by the installed server before it replaces the old one.
   - AOF is switched while the server runs, never by a restart, so that no key is lost.
+  - A setting that would evict keys, block writes or reduce durability requires O(confirm). A copy of the data is kept.
+  - A restart requires a successful save. A configuration with which the server does not start is rolled back.
   - Used through the action of the same name, which renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
@@ -119,6 +122,16 @@ SPEC = {
 FAILURES = (*UNUSABLE, Refused, Unusable, redis_server.WrongPassword, *STEP_FAILURES)
 
 
+def keep_data(module, have, link):
+    """Keep a copy of the data and return the steps to report."""
+    if module.check_mode:
+        return [f"[REDIS_DATA_KEPT] A copy of the data would be kept below {have['current']['dir']}."]
+    if message := persistence.keep_copy(have, link.client):
+        # Unlike the steps, a warning is also shown if the module fails later.
+        module.warn(message)
+    return [message] if message else []
+
+
 def take(module, want: Want):
     """Take the steps of the phase, look again, and fail if one is left."""
     link = redis_server.Link()
@@ -132,6 +145,8 @@ def take(module, want: Want):
         "notes": notes(want, have),
         "steps": [describe(step) for step in actions],
     }
+    if actions and persistence.needs_copy(have):
+        result["steps"] = [*keep_data(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
         take_steps(actions, want, have, planned, link)
         done = {

@@ -134,7 +134,7 @@ class ServiceManager(dict):
         self[unit] = Service(command, self.journal_directory / f"{unit}.log", **options)
         return self[unit]
 
-    def systemctl(self, operation, *arguments):
+    def systemctl(self, operation, *arguments, seconds=None):
         """Replace module_utils.host.systemd._systemctl."""
         if operation == "show":
             units = arguments[: arguments.index("--property")]

@@ -42,7 +42,7 @@ class Programs:
         unit, why = f"{self._unit}@{verb}.service", ""
         self._wait_ended(unit)
         try:
-            systemd.do("start", unit)
+            systemd.do("start", unit, seconds=None)
         except RuntimeError as error:
             why = str(error)
         finally:

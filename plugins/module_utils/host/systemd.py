@@ -5,13 +5,16 @@ import re
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import folders
+from ansible_collections.cistern.core.plugins.module_utils.host import folders, logs
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitOfAnyKind, UnitState
 
 # When units have read their files anew; a reboot, after which they have anyway, takes it away.
 STAMPS = "/run/cistern"
 # Seconds that a machine at work takes for a reload of its units.
 RELOADED = 3
+QUERY_TIMEOUT_SECONDS = 120
+# Database units have no timeouts of their own, and loading or saving a large data set takes minutes.
+JOB_TIMEOUT_SECONDS = 3600
 # One that a process runs code of, and that is there no more (proc_pid_maps(5)).
 LIBRARY = re.compile(r"^\S+ ..x. .*/([^/\n]+?\.so(?:\.\d+)*)[^/\n]* \(deleted\)$", re.MULTILINE)
 PROPERTIES = (
@@ -20,8 +23,17 @@ PROPERTIES = (
 )
 
 
-def _systemctl(*words):
-    return subprocess.run(["systemctl", *words], capture_output=True, text=True, check=False)
+class Timeout(RuntimeError):
+    """systemctl did not return in time. The job continues in systemd."""
+
+
+def _systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
+    try:
+        return subprocess.run(["systemctl", *words], capture_output=True, text=True, check=False, timeout=seconds)
+    except subprocess.TimeoutExpired as error:
+        raise Timeout(
+            f"[UNIT_TIMEOUT] systemctl {' '.join(words)} did not finish within {seconds} s; see `systemctl list-jobs`"
+        ) from error
 
 
 def observe(unit) -> UnitState:
@@ -126,19 +138,20 @@ def descriptors(pid):
 def last_words(unit):
     """Return the last lines of a unit in the journal."""
     command = ["journalctl", "--no-pager", "--output=cat", "--lines=15", f"--unit={unit}"]
-    return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
+    return logs.run(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
-def do(verb, *units):
+def do(verb, *units, seconds=JOB_TIMEOUT_SECONDS):
     """Run a systemctl verb; raise RuntimeError with the unit's last journal lines when it fails.
 
     One that does not start is stopped: it would start over and over, on what belongs to another perhaps.
+    Raises Timeout after `seconds`. Pass None only for a unit that has its own TimeoutStartSec.
     """
     rested = verb == "start" and observe(units[0])["active"] in ("inactive", "failed")
     if verb in ("start", "restart"):
         # one that failed five times in ten seconds would be refused, also when its cause is gone
         _systemctl("reset-failed", *units)
-    done = _systemctl(verb, *units)
+    done = _systemctl(verb, *units, seconds=seconds)
     if done.returncode == 0:
         return
     message = done.stderr.strip()

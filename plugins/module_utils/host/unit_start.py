@@ -5,13 +5,13 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 
 
-def run(verb, unit, log=""):
+def run(verb, unit, log="", **timeout):
     """Start or restart a unit; RuntimeError with what systemd says and what its log got since, secrets hidden."""
     before = _size(log)
     try:
-        systemd.do(verb, unit)
+        systemd.do(verb, unit, **timeout)
     except RuntimeError as error:
-        raise RuntimeError("\n".join([str(error), *_since(log, before)])) from error
+        raise type(error)("\n".join([str(error), *_since(log, before)])) from error
 
 
 def _size(log):

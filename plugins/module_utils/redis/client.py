@@ -195,20 +195,45 @@ def switch_append_only(client, to, seconds=3600):
     """Turn AOF on or off without losing a key, and wait until the data is safe in the new place.
 
     On: the server writes its keys into a new file in the background. A start with an empty AOF would lose all of them.
-    Off: a snapshot first, since the next start reads that and nothing else.
+    Off: the next start loads the snapshot. It is written last, so that it is newer than the abandoned AOF.
     """
+    client.execute_command("CONFIG", "SET", "appendonly", to)
     if to == "no":
         save(client, seconds)
-    client.execute_command("CONFIG", "SET", "appendonly", to)
+        return
+    try:
+        _wait_saved(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds)
+    except RuntimeError:
+        # Otherwise the next run would enable an AOF in redis.conf that does not exist.
+        client.execute_command("CONFIG", "SET", "appendonly", "no")
+        raise
+
+
+def rewrite_aof(client, seconds=3600):
+    """Rewrite the AOF in the background and wait for it."""
+    _start_child(client, "BGREWRITEAOF", seconds)
     _wait_saved(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", "aof_last_bgrewrite_status", seconds)
 
 
 def save(client, seconds=3600):
-    """Write a snapshot in the background and wait for it. The server runs one child at a time."""
-    let_stop(client, seconds)
-    _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
-    client.execute_command("BGSAVE")
+    """Write a snapshot in the background and wait for it."""
+    _start_child(client, "BGSAVE", seconds)
     _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", "rdb_last_bgsave_status", seconds)
+
+
+def _start_child(client, command, seconds):
+    """The server runs one child process at a time, and can start one of its own at any time."""
+    until = time.monotonic() + seconds
+    while True:
+        let_stop(client, seconds)
+        _wait_saved(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
+        try:
+            client.execute_command(command)
+            return
+        except RedisError as error:
+            if not re.search("in progress|child process is active", str(error)) or time.monotonic() > until:
+                raise
+        time.sleep(0.1)
 
 
 def let_stop(client, seconds=3600):
@@ -223,7 +248,9 @@ def _wait_saved(client, busy, scheduled, status, seconds):
     until = time.monotonic() + seconds
     while time.monotonic() < until:
         state = client.info("persistence")
-        if not int(state[busy]) and not int(state.get(scheduled, 0)):
+        # Redis keeps rescheduling an initial AOF rewrite that fails.
+        has_failed = state.get("aof_last_bgrewrite_status") == "err" and not state.get("rdb_bgsave_in_progress")
+        if not int(state[busy]) and (not int(state.get(scheduled, 0)) or (status and has_failed)):
             if status and state[status] != "ok":
                 raise RuntimeError(
                     f"[REDIS_PERSISTENCE_FAILED] {status} is {state[status]}: the server cannot write its data (see "

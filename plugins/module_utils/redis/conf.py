@@ -91,6 +91,11 @@ def without(text, names):
     return "".join(line + "\n" for line in lines_of(text) if line not in drop)
 
 
+def only(text, names):
+    """Return the lines of these directives."""
+    return "".join(line + "\n" for name, _args, line in directives(text) if name in names)
+
+
 def replicaof(text):
     """Return whom the file makes the server a replica of, as "address port"; '' where it starts as a primary."""
     found = value(text, "replicaof", value(text, "slaveof", ""))

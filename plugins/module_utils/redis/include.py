@@ -1,5 +1,6 @@
 """What a redis.conf includes: read as the server reads it, so that what stands there counts as said."""
 
+import contextlib
 import glob
 import os
 
@@ -51,6 +52,16 @@ def expanded(text, user=None, inside=()):
         else:
             lines.append(line + "\n")
     return "".join(lines)
+
+
+def locate_lines(path, text, inside=()):
+    """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
+    for number, line in enumerate(redis_conf.lines_of(text), 1):
+        yield path, number, line
+        pattern = redis_conf.value(line, "include") if "include" in line.lower() else None
+        for included in _paths(pattern) if pattern and path not in inside else ():
+            with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
+                yield from locate_lines(included, file.read(), (*inside, path))
 
 
 def _paths(pattern):

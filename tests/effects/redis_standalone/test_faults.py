@@ -28,9 +28,14 @@ def occupied_port(instance):
 
 
 @pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
-def test_rejects_occupied_port_and_missing_address(instance, occupied_port, playbook, options, tmp_path):
+def test_rejects_occupied_port_missing_address_and_data_loss(instance, occupied_port, playbook, options, tmp_path):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
-    change = {"redis_port": occupied_port, "redis_bind": ["127.0.0.1", "203.0.113.11"]}
+    change = {
+        "redis_port": occupied_port,
+        "redis_bind": ["127.0.0.1", "203.0.113.11"],
+        "redis_host_config": {"save": ""},
+    }
+    instance.redis().set("key", "value")
     overrides = tmp_path / "overrides.json"  # Extra variables would apply to all hosts.
     overrides.write_text(json.dumps({"all": {"hosts": {instance.name: change}}}))
     run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name, *options], fails=True)
@@ -38,6 +43,7 @@ def test_rejects_occupied_port_and_missing_address(instance, occupied_port, play
     assert Message("HOST_PORT_IN_USE", occupied_port, instance, "/var/lib", remedy, "redis_port") in run.messages
     remedy = f"redis_bind: [127.0.0.1, {instance.address}]"
     assert Message("HOST_ADDRESS_MISSING", instance, "203.0.113.11", remedy) in run.messages
+    assert Message("REDIS_SETTING_REDUCES_DURABILITY", "save", instance, "cistern_confirm=cache") in run.messages
     assert (instance.run(f"cat {instance.conf}"), instance.pid()) == before and run.changed == 0
 
 
@@ -49,6 +55,17 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
     instance.run(f"rm {snapshot}")
     playbook.run({}, limit)
     assert instance.redis().ping()
+
+
+def test_rolls_back_a_restart_that_fails(instance, playbook):
+    selected = {instance.name: instance}
+    fill(selected)
+    unit = instance.run(f"systemctl cat {instance.unit}")
+    change = {"unixsocket": "/var/lib/redis/missing/{{ inventory_hostname }}.sock", "maxclients": 70000}
+    run = playbook.run({"redis_host_config": change}, ["--limit", instance.name], fails=True)
+    assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
+    assert counts(selected) == all_have(selected) and in_effect(selected, "maxclients") == {"10000"}
+    assert instance.run(f"systemctl cat {instance.unit}") == unit
 
 
 def test_keys_survive_a_reboot(everyone, standalone):
@@ -85,8 +102,7 @@ def test_completes_an_interrupted_change(everyone, playbook):
     playbook.run(change, limit)
     assert counts(selected) == all_have(selected)
     assert in_effect(selected, "databases") == {"24"} and in_effect(selected, "appendonly") == {"yes"}
-    assert playbook.check(change, limit).changed == 0
-    playbook.run({}, limit)
+    assert Message("REDIS_DATA_KEPT") in playbook.run({"cistern_confirm": "cache"}, limit).messages
     assert counts(selected) == all_have(selected) and in_effect(selected, "appendonly") == {"no"}
 
 

@@ -120,10 +120,12 @@ def test_logs_to_journal_and_syslog(selected, playbook):
             assert "Ready to accept connections" in instance.run(f"journalctl --no-pager {source} --since -10min")
 
 
-def test_backup_of_a_handwritten_configuration_is_private(selected, playbook):
+def test_takeover_keeps_a_private_backup_and_allows_config_rewrite(selected, playbook):
     for instance in selected.values():
         instance.run(f"sed -i '/^#/d; s/^timeout .*/timeout 5/' {instance.conf}")
+        instance.run("chown root: /etc/redis; chmod 0755 /etc/redis")
     playbook.run({}, LIMIT)
     for instance in selected.values():
         backup = instance.host.file(f"{instance.conf}.before-cistern")
         assert "timeout 5" in backup.content_string and (backup.user, backup.mode) == ("redis", 0o640)
+        assert instance.redis().config_rewrite()

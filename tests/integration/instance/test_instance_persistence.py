@@ -13,6 +13,7 @@ from waiting import wait_for
 @pytest.mark.parametrize("save", [["900 1"], []], ids=["snapshots", "no_snapshots"])
 def test_switching_aof_on_and_off_keeps_all_keys(instance, reconfigure, save):
     reconfigure({"save": save})
+    instance.variables["cistern_confirm"] = "cache"
     write_keys(instance)
     for appendonly in ("yes", "no"):
         pid = instance.service.pid
@@ -50,6 +51,19 @@ def test_data_directory_moves_only_while_the_server_is_empty(instance, reconfigu
     instance.call("FLUSHALL")
     reconfigure({})
     assert instance.get_config("dir") == str(target / "data") and reconfigure({}) == []
+
+
+def test_empty_server_does_not_overwrite_data_at_its_new_location(instance, reconfigure):
+    write_keys(instance)
+    instance.call("SAVE")
+    (instance.data_directory / "dump.rdb").rename(instance.host.make_directory("/srv/data") / "dump.rdb")
+    instance.call("FLUSHALL")
+    instance.variables["redis_data_dir"] = "/srv/data"
+    with raises(ModuleFailed, "REDIS_DATA_PATH_IN_USE", instance.unit):
+        reconfigure({"appendonly": True})
+    instance.service.stop()
+    reconfigure({"appendonly": True})
+    assert instance.call("DBSIZE") == KEYS
 
 
 class Interrupted(BaseException):

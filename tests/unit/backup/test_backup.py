@@ -196,7 +196,9 @@ def asked(monkeypatch, tmp_path):
                 raise SystemExit
 
         monkeypatch.setattr(redis_backup, "AnsibleModule", Fake)
-        monkeypatch.setattr(redis_backup.systemd, "do", lambda verb, unit: start(tmp_path / "take.json", verb, unit))
+        monkeypatch.setattr(
+            redis_backup.systemd, "do", lambda verb, unit, seconds: start(tmp_path / "take.json", verb, unit)
+        )
         with pytest.raises(SystemExit):
             redis_backup.main()
         return ended[0]

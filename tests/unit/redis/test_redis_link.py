@@ -13,26 +13,12 @@ class Server:
     def execute_command(self, *words):
         self.commands.append(words)
 
-    def info(self, *_sections):
-        return {"aof_rewrite_in_progress": 0}
-
 
 @pytest.fixture
 def link():
     made = redis_server.Link()
     made.client = Server()
     return made
-
-
-def test_an_instance_is_reached_anew_after_its_restart(link, monkeypatch, tmp_path):
-    old, new = link.client, Server()
-    monkeypatch.setattr(instance.unit_start, "run", lambda *_words: None)
-    monkeypatch.setattr(instance, "_reconnect", lambda _want: new)
-    have = {"running": {"dir": str(tmp_path), "dbfilename": "dump.rdb"}, "wanted": {}}
-    instance.apply({"do": "restart", "unit": "redis-server.service", "why": [], "carry": True}, {}, have, link)
-    assert old.commands == [("CONFIG", "SET", "save", "3600 1")] and link.client is new
-    instance.apply({"do": "replicate", "of": "10.0.0.1 6379", "have": "primary"}, {}, have, link)
-    assert new.commands == [("REPLICAOF", "10.0.0.1", "6379")]
 
 
 def test_replicas_change_to_the_other_door_of_their_primary_one_after_the_other(link, monkeypatch):

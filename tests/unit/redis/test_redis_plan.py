@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan i
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import decide
 from case_files import Cases
 from deep_merge import deep_merge
-from instance_usual import usual
+from instance_usual import SETTINGS, usual
 from messages import Message, expected, raises
 
 CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "refused")
@@ -85,6 +85,7 @@ def test_plan(path):
     case = CASES.read(path)
     want, have = in_a_deployment(case, *usual())
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
+    have["current"] = have["running"] or have["on_disk"] or SETTINGS
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises((Refused, redis_acl_file.Unusable), *case["refused"]):

@@ -125,7 +125,7 @@ def unit(tmp_path, monkeypatch):
             self.state.mkdir()
             self.programs = Programs("cistern-redis-backup-redis", str(self.state))
 
-        def start(self, verb, *units):
+        def start(self, verb, *units, seconds=None):
             self.started.append((verb, *units))
             path = self.state / "request.json"
             state = path.stat()
@@ -216,7 +216,7 @@ def test_a_request_that_nobody_read_does_not_stay(unit, failure):
 def test_a_unit_that_has_answered_somebody_else_is_asked_again(unit, monkeypatch, first, is_asked_again):
     answers = [{"text": "first", **first}, {"ok": True, "text": "second"}]
 
-    def start(*words):
+    def start(*words, seconds):
         unit.found = answers.pop(0)
         unit.start(*words)
 

@@ -16,16 +16,21 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, rollback
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import look
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import describe_stuck_shutdown, look
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
 
 # A replica that starts has its link up within seconds; one that needs all data anew says that it syncs.
 IN_SYNC_SECONDS = 120
 # They change within a second of each other, unless one of them takes no part in the run.
 OTHERS_SECONDS = 5
+FULL_SYNC_TIMEOUT_SECONDS = 3600
+# In addition to the time for the final save and for waiting for replicas.
+SHUTDOWN_TIMEOUT_SECONDS = 60
 STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
@@ -37,6 +42,8 @@ def take_steps(steps: list[Step], want: Want, have: Have, planned, link: Link):
     """
     if want["restart"]:
         wait_in_sync(want, have, link, seconds=30)
+    if link.client:
+        rollback.record_running(want, have, link.client)
     for step in steps:
         try:
             apply(step, want, have, link)
@@ -63,7 +70,9 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.do("enable", step["unit"])
     elif do == "start":
-        unit_start.run("start", step["unit"], have["wanted"].get("logfile", ""))
+        _start(want, have)
+    elif do == "rewrite aof":
+        persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
         _set(step["want"], want, have, link)
     elif do == "append only":
@@ -200,27 +209,58 @@ def _reconnect(want: Want):
     return client
 
 
+def _start(want: Want, have: Have):
+    """Start a stopped server. If that fails, start it with its previous configuration and raise RuntimeError."""
+
+    def start(settings):
+        unit_start.run("start", want["unit"], settings.get("logfile", ""))
+
+    try:
+        start(have["wanted"])
+    except systemd.Timeout:  # The server may still be loading its data.
+        raise
+    except RuntimeError as error:
+        previous = rollback.prepare_start(want, have)
+        raise rollback.roll_back(want["unit"], previous, lambda: start(have["current"]), error) from error
+
+
 def _restart(step: Step, want: Want, have: Have, link: Link):
-    """Restart the unit. A server without persistence would come back empty, so its keys travel in a snapshot."""
-    state = link.client.info("persistence")
-    broken = [name for name in ("rdb_last_bgsave_status", "aof_last_write_status") if state.get(name, "ok") != "ok"]
-    if broken:
-        raise RuntimeError(
-            "[REDIS_RESTART_UNSAFE] not restarted, since the keys could not be written to disk "
-            f"({', '.join(broken)} is not ok; see the log)"
-        )
-    running = have["running"] or {}
-    snapshot = os.path.join(running["dir"], running["dbfilename"])
-    travels = step.get("carry") and not os.path.exists(snapshot)
+    """Restart a server once it has saved successfully. If it does not start, roll back and raise RuntimeError."""
+    unit, old, new = step["unit"], have["current"], get_next_settings(want, have)
+    previous, began = rollback.prepare_restart(want, have, link.client), time.monotonic()
+    persistence.verify_save(link.client, unit, old, new, step.get("carry"))
+    stop_seconds = SHUTDOWN_TIMEOUT_SECONDS + 3 * int(time.monotonic() - began) + int(old.get("shutdown-timeout", 0))
+    # The server saves again at shutdown, after it has served the last client.
     if step.get("carry"):
-        # with a save point, the server writes its keys when systemd stops it, after the last client has been served
-        link.client.execute_command("CONFIG", "SET", "save", "3600 1")
-    redis_server.let_stop(link.client)
-    unit_start.run("restart", step["unit"], have["wanted"].get("logfile", ""))
-    link.client = _reconnect(want)
-    if travels and os.path.exists(snapshot):
-        # left behind, it would bring old keys back after a crash
-        os.unlink(snapshot)
+        link.client.execute_command("CONFIG", "SET", "save", persistence.TEMPORARY_SAVE_POINT)
+    if "nosave" in old.get("shutdown-on-sigterm", ""):
+        link.client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
+
+    def start_previous():
+        unit_start.run("start", unit, old["logfile"])
+        addresses = old["bind"].split()[:1] + want["addresses"][:1]
+        redis_server.wait_loaded(redis_server.connect(addresses, redis_server.ports(old), have["passwords"]))
+
+    with persistence.discarding_snapshot(old):
+        try:
+            _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
+            link.client = _reconnect(want)
+            return
+        except systemd.Timeout:
+            raise
+        except (RuntimeError, ConnectionError) as error:
+            failure = rollback.roll_back(unit, previous, start_previous, error)
+    raise failure
+
+
+def _restart_unit(unit, pid, log, stop_seconds):
+    """Use one systemd job, which survives an interrupted run, but separate deadlines for stopping and starting."""
+    try:
+        unit_start.run("restart", unit, log, seconds=stop_seconds)
+    except systemd.Timeout as error:
+        if systemd.observe(unit)["pid"] == pid:
+            raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{text_of(error)}") from error
+        unit_start.run("start", unit, log)
 
 
 def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
@@ -236,11 +276,16 @@ def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
 
 def wait_linked(client, seconds=60):
     """Wait until this instance, if it is a replica, has the data of its primary; copying it may take long."""
-    until = time.monotonic() + seconds
+    until, sync_deadline = time.monotonic() + seconds, time.monotonic() + FULL_SYNC_TIMEOUT_SECONDS
     while True:
         state = redis_topology.node_state(client.info())
         if state["role"] == "primary" or (state["link"] and not state["syncs"]):
             return
+        if time.monotonic() > sync_deadline:
+            raise TimeoutError(
+                f"[REDIS_SYNC_TIMEOUT] Synchronization with {state['of']} did not finish within "
+                f"{FULL_SYNC_TIMEOUT_SECONDS} s. If it keeps restarting, raise client-output-buffer-limit for replicas."
+            )
         if state["syncs"]:
             until = time.monotonic() + seconds
         if time.monotonic() > until:

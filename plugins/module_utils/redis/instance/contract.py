@@ -63,6 +63,15 @@ class Have(typing.TypedDict):
     wanted: Settings
     on_disk: Settings | None
     running: Settings | None
+    # the settings that apply to the existing data: those of the running server, or those that load its files
+    current: Settings
+    # whether an empty, running server would move to data files that contain keys
+    destination_has_data: bool
+    # memory that counts towards maxmemory
+    memory_bytes: int
+    clients: int
+    # None unless the server is a running primary
+    online_replicas: int | None
     keys: int
     databases: list[int]
     # whether there is data on disk

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 FILES_AND_UNITS = {
     "write": "[FILE_WRITE] write {path}",
     "remove": "[FILE_REMOVE] remove {path}",
+    "rewrite aof": "[REDIS_REWRITE_AOF] rewrite the AOF so that the new configuration can load it",
     "reload units": "[UNIT_DAEMON_RELOAD] reload units",
     "enable": "[UNIT_ENABLE] enable {unit}",
     "start": "[UNIT_START] start {unit}",

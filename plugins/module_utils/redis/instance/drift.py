@@ -20,9 +20,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.doors 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import immutable, observe, unreachable
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
 
 # What nothing that a run does could make well.
-UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, StillInUse)
+UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, StillInUse, Unmanageable)
 FAILURES = (Refused, Unusable, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
 
 

@@ -1,6 +1,11 @@
 """The data-safety classification of the steps in instance/plan.py."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import (
+    assess_disk_space,
+    assess_restart,
+    assess_settings,
+)
 
 ANY_EFFECT = Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES
 
@@ -12,13 +17,13 @@ def _combine(*assessors):
 _CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
 
 STEP_HAZARDS = {
-    "set": Hazard(ANY_EFFECT, _combine()),
-    "append only": Hazard(Effect.REDUCES_DURABILITY, _combine()),
-    "write": Hazard(ANY_EFFECT, _combine()),
-    "start": Hazard(ANY_EFFECT, _combine()),
-    "restart": Hazard(ANY_EFFECT, _combine()),
+    "set": Hazard(ANY_EFFECT, _combine(assess_settings)),
+    "append only": Hazard(Effect.REDUCES_DURABILITY, _combine(assess_settings, assess_disk_space)),
+    "write": Hazard(ANY_EFFECT, _combine(assess_settings)),
+    "start": Hazard(ANY_EFFECT, _combine(assess_settings)),
+    "restart": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
     # The observe and change phases plan "report" in place of "restart", and must refuse the same risks.
-    "report": Hazard(ANY_EFFECT, _combine()),
+    "report": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
     "replicate": Hazard(Effect.DESTROYS_DATA, _combine()),
     "switch over": Hazard(Effect.BLOCKS_WRITES, safeguard="The switchover has its own guarded plan."),
     "close default": Hazard(Effect.BLOCKS_WRITES, safeguard="Planning fails while clients use the default user."),
@@ -26,6 +31,7 @@ STEP_HAZARDS = {
     "user": _CHANGES_ACCESS,
     "remove user": _CHANGES_ACCESS,
     "write users": _CHANGES_ACCESS,
+    "rewrite aof": Hazard(Effect.BLOCKS_WRITES, assess_disk_space),
     "save users": HARMLESS,
     "open default": HARMLESS,
     "make password": HARMLESS,

@@ -1,5 +1,7 @@
 """What there is of a Redis instance on this machine: files, unit, kernel, the server's values. Reads only."""
 
+import time
+
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, kernel, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
@@ -16,10 +18,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.members import describe_joining_keys
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import View
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, required_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
 
 # Directives that say where the server writes, and the variables that say them.
 VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
+SHUTDOWN_WAIT_SECONDS = 30
 
 
 def observe(want: Want, link: Link) -> Have:
@@ -32,7 +36,7 @@ def observe(want: Want, link: Link) -> Have:
     found = files.observe([path, *[file["path"] for file in want["files"]]])
     have: Have = {
         "files": found,
-        "unit": systemd.observe(want["unit"]),
+        "unit": _observe_unit(want["unit"]),
         "kernel": kernel.observe(want["kernel"]),
         "container": kernel.in_container(),
         "version": "",
@@ -40,6 +44,11 @@ def observe(want: Want, link: Link) -> Have:
         "on_disk": None,
         "running": None,
         "running_version": None,
+        "current": {},
+        "destination_has_data": False,
+        "memory_bytes": 0,
+        "clients": 0,
+        "online_replicas": None,
         "keys": 0,
         "databases": [],
         "stored": False,
@@ -77,14 +86,18 @@ def observe(want: Want, link: Link) -> Have:
     redis_acl_file.refuse_wrong_rules(have["wanted"], have["version"])
     text = found[path]["text"] if found[path] else None
     have["passwords"] = [want["password"], redis_conf.value(text or "", "requirepass")]
+    renamed = required_commands.find_renamed(path, text or "")
     if text is not None:
-        have["on_disk"] = _on_disk(text, want["conf"]["content"], have["wanted"])
+        have["on_disk"] = None if renamed else _on_disk(text, want["conf"]["content"], have["wanted"])
         have["replicaof"] = redis_conf.replicaof(text) if redis_conf.MARK in text else None
     _observe_acl(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
-        _observe_server(want, have, text or "", link)
+        with required_commands.verified(want["unit"], renamed, link):
+            _observe_server(want, have, text or "", link)
     _observe_users(want, have, text or "", link)
-    data = have["data"] = data_files.observe(data_settings(have), count_keys=have["running"] is None)
+    have["current"] = have["running"] or persistence.find_stored_settings(have, text)
+    have["destination_has_data"] = persistence.has_data_at_destination(have)
+    data = have["data"] = data_files.observe(have["current"], count_keys=have["running"] is None)
     have["stored"] = bool(data["files"])
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
         if link.client:
@@ -109,6 +122,23 @@ def _refuse_standalone(want: Want, have: Have):
     )
 
 
+def _observe_unit(unit):
+    """Wait for a shutdown in progress: until it ends, the server is neither running nor stopped."""
+    until = time.monotonic() + SHUTDOWN_WAIT_SECONDS
+    while (state := systemd.observe(unit))["active"] == "deactivating" and state["pid"]:
+        if time.monotonic() > until:
+            raise required_commands.Unmanageable(describe_stuck_shutdown(unit, state["pid"]))
+        time.sleep(0.5)
+    return state
+
+
+def describe_stuck_shutdown(unit, pid):
+    return (
+        f"[REDIS_SHUTDOWN_TIMEOUT] {unit} is still stopping. If its log shows a failed save, fix the cause, run "
+        f"`kill -TERM {pid}` to retry the shutdown, and rerun. SIGKILL would lose the unsaved data."
+    )
+
+
 def _judge_files(want: Want):
     """Judge the files that the configuration names, as far as it can be known before there is a server."""
     path = redis_conf.value(redis_include.expanded(want["conf"]["content"]), "aclfile")
@@ -128,6 +158,7 @@ def _observe_acl(want: Want, have: Have, text):
     # before 6.2 there are no channels to be denied
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
     there = redis_acl_file.read(path)
+    have["files"] |= files.observe([path])
     have["acl_default"] = redis_acl_file.of_default(there, channels)
     wanted = redis_acl_file.with_ours(there, want["users"], want["former_users"])
     have["acl_users"] = redis_conf.lines_of(wanted) == redis_conf.lines_of(there)
@@ -190,6 +221,10 @@ def _observe_server(want: Want, have: Have, text, link: Link):
     have["running_version"] = info["redis_version"]
     have["keys"] = sum(databases.values())
     have["databases"] = list(databases)
+    have["memory_bytes"] = info["used_memory"] - info.get("mem_not_counted_for_evict", 0)
+    have["clients"] = info["connected_clients"]
+    if info["role"] == "master":
+        have["online_replicas"] = len(redis_topology.node_state(info)["replicas"])
     read = max(have["unit"]["started"], systemd.last_read(want["unit"]))
     have["unread"] = certificate.unread(want["certificate"], read)
     have["open"] = redis_server.open_to_everybody(want["addresses"], redis_server.ports(have["running"]))
@@ -231,11 +266,6 @@ def _observe_users(want: Want, have: Have, text, link: Link):
         if have["running"] is not None:
             same = have["running_version"] == have["version"] or name not in running
             have["running"][key] = running.get(name, "") if same else wanted
-
-
-def data_settings(have: Have):
-    """Return the settings that locate the instance's current data files."""
-    return have["running"] or have["on_disk"] or have["wanted"]
 
 
 def immutable(by_series, version):

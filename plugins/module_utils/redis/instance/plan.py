@@ -2,12 +2,13 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import access as redis_access
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication as redis_roles
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import needs_aof_rewrite
 
 # Changed by a procedure, never by a value in a file and a restart: that would start with an empty AOF.
 APPEND_ONLY = "appendonly"
@@ -88,19 +89,18 @@ def _start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
         return steps + start + enable
     if have["acl_default"]:
         redis_acl_file.refuse_other_password(have["acl_file"], have["acl_default"], want["password"])
-    before = (have["on_disk"] or {}).get(APPEND_ONLY, "no")
+    before = have["current"][APPEND_ONLY]
     after = have["wanted"][APPEND_ONLY]
-    _refuse_moved_data(have["wanted"], have["on_disk"] or {}, have["stored"])
+    users = redis_access.users_of_the_file(have) if have["acl_file"] else []
     if have["stored"] and before != after:
         # The data lies where the old value put it: start with that, then switch while the server runs.
-        return [{**conf[0], "appendonly": before}, *start, *enable, {"do": "append only", "to": after}, *conf]
-    return (redis_access.users_of_the_file(have) if have["acl_file"] else []) + steps + start + enable
+        write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
+        return [*users, {**write, "appendonly": before}, *start, *enable, {"do": "append only", "to": after}, write]
+    return users + steps + start + enable
 
 
 def _change(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
     drift = differences(have["wanted"], running, want["aliases"])
-    _refuse_moved_data(have["wanted"], running, have["keys"])
-    _refuse_lost_databases(drift, have)
     steps = redis_access.doors(want, have, running, drift)
     live = {
         name: pair
@@ -117,10 +117,20 @@ def _change(want: Want, have: Have, running: Settings, conf: list[Step]) -> list
         )
     if APPEND_ONLY in drift:
         steps.append({"do": "append only", "to": drift[APPEND_ONLY][1]})
+    elif conf and _may_not_replay_aof(want, have, running):
+        # Once the file is written, a crash or reboot would replay the AOF with it.
+        steps.append({"do": "rewrite aof"})
     steps += redis_access.steps(want, have, running, drift) + redis_roles.steps(want, have) + conf
     if have["unit"]["enabled"] != "enabled":
         steps.append({"do": "enable", "unit": want["unit"]})
     return steps + _restart(want, have, running, drift)
+
+
+def _may_not_replay_aof(want: Want, have: Have, running: Settings):
+    """Since Redis 7.0, COMMAND LIST shows a renamed command under its original name, so also compare the files."""
+    found = have["files"].get(want["conf"]["path"])
+    old, new = (redis_conf.only(text or "", AT_START) for text in (found and found["text"], want["conf"]["content"]))
+    return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
 
 
 def _by_procedure(name):
@@ -177,33 +187,3 @@ def restarts(steps: list[Step], want: Want, with_file=True) -> list[Step]:
         return []
     files_read = [want["conf"]["path"]] if with_file and not want["force_restart"] else []
     return [step for step in steps if step["do"] in RESTART or step.get("path") in files_read]
-
-
-def _refuse_moved_data(wanted, present, holds):
-    for name, variable in (
-        ("dir", "redis_data_dir"),
-        ("dbfilename", "dbfilename in redis_config"),
-        ("appenddirname", "appenddirname in redis_config"),
-        ("appendfilename", "appendfilename in redis_config"),
-    ):
-        before = present.get(name)
-        if name.startswith("append") and present.get(APPEND_ONLY) != "yes":
-            continue
-        if holds and before not in (None, "", wanted.get(name)):
-            raise LosesData(
-                f"[REDIS_DATA_PATH_CHANGED] {variable} is {wanted.get(name)}, and the data lies under {name} "
-                f"{before}: a restart would start "
-                f"empty. Move the data while the server is stopped, or write {before}."
-            )
-
-
-def _refuse_lost_databases(drift, have: Have):
-    if "databases" not in drift:
-        return
-    used = max(have["databases"], default=-1) + 1
-    if int(drift["databases"][1]) < used:
-        raise LosesData(
-            f"[REDIS_DATABASE_HAS_KEYS] databases is {drift['databases'][1]} in redis_config, and database "
-            f"{used - 1} holds keys: the server "
-            f"could not start with them. Write at least {used}, or empty that database first."
-        )

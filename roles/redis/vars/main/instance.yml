@@ -154,7 +154,10 @@ __redis_conf:
   owner: redis
   group: redis
   mode: '0640'
+# CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
+__redis_config_directory: {path: /etc/redis, owner: redis, group: redis, mode: '2770'}
 __redis_instance_files:
+  - "{{ __redis_config_directory }}"
   - {path: "{{ redis_data_dir }}", owner: redis, group: redis, mode: '0750'}
   - template: etc/systemd/system/redis-server.service.d/cistern.conf.j2
     path: "/etc/systemd/system/{{ __redis_unit }}.d/cistern.conf"

@@ -78,7 +78,7 @@ __redis_sentinel_files: >-
      + (__redis_sentinel_log_folders if __redis_sentinel_log_is_moved else [])
      + __redis_sentinel_hook_files + [__redis_sentinel_logrotate_file]
      + (__redis_sentinel_tls_files if __redis_sentinel_is_certified else [])
-     + (__redis_upgrade_files if not __redis_has_instance else []) }}
+     + (__redis_upgrade_files + [__redis_config_directory] if not __redis_has_instance else []) }}
 __redis_sentinel_unit_file:
   template: etc/systemd/system/redis-sentinel.service.d/cistern.conf.j2
   path: /etc/systemd/system/redis-sentinel.service.d/cistern.conf

@@ -1,0 +1,126 @@
+"""Save an instance's data before a restart or a confirmed risk, and locate the data of a stopped instance."""
+
+import contextlib
+import os
+
+from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings
+
+# Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
+TEMPORARY_SAVE_POINT = "999999999 1"
+DATA_DIRECTIVES = (
+    *data_files.DEFAULTS,
+    *("appendonly", "appendfsync", "save", "maxmemory", "maxmemory-policy", "databases", "cluster-enabled"),
+)
+
+
+def find_stored_settings(have: Have, text) -> Settings:
+    """Return the settings with which a stopped server loads its data. `text` is its redis.conf, or None."""
+    settings = _select_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
+    moved = _with_paths(settings, have["wanted"])
+    if moved and not data_files.observe(settings, count_keys=True)["has_data"]:
+        return moved
+    return settings
+
+
+def has_data_at_destination(have: Have) -> bool:
+    """Whether an empty, running server is about to move to data files that contain keys."""
+    if not have["running"] or have["keys"]:
+        return False
+    moved = _with_paths(have["running"], have["wanted"])
+    return bool(moved and data_files.observe(moved, count_keys=True)["has_data"])
+
+
+def _with_paths(settings, wanted):
+    """Return the settings with the wanted data paths, or None if they already have them."""
+    paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
+    return None if paths.items() <= settings.items() else _select_format({**settings, **paths})
+
+
+def _select_format(settings):
+    """Set appendonly according to the files. redis.conf can be wrong after CONFIG SET or a manual edit."""
+    rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
+    with_aof = {**settings, "appendonly": "yes"}
+    if aof > rdb and (settings == with_aof or data_files.observe(with_aof, count_keys=True)["has_data"]):
+        return with_aof
+    return {**settings, "appendonly": "no"} if rdb and not aof else settings
+
+
+def _read_data_directives(text):
+    """Return the data-related settings of a configuration that is unusable as a whole, or None."""
+    text = "\n".join(line for _path, _number, line in redis_include.locate_lines("", text or ""))
+    lines = redis_conf.only(text, DATA_DIRECTIVES)
+    with contextlib.suppress(Unusable):
+        return redis_shadow.meaning(lines) if lines else None
+    return None
+
+
+def needs_aof_rewrite(old: Settings, new: Settings) -> bool:
+    """Whether the AOF may contain commands that a server with the new settings cannot replay."""
+    loses_commands = not {*old["rename-command"].split()} <= {*new["rename-command"].split()}
+    loses_databases = int(new["databases"]) < int(old["databases"])
+    return old["appendonly"] == new["appendonly"] == "yes" and (loses_commands or loses_databases)
+
+
+def rewrite_aof(client, old: Settings, new: Settings):
+    """Replace the command history in the AOF with the current data."""
+    try:
+        redis_server.rewrite_aof(client)
+    except redis_server.RedisError as error:
+        # With BGREWRITEAOF disabled, rely on rollback. That does not cover a missing database: Redis would start and
+        # replay its commands in another one.
+        if "unknown command" not in str(error) or int(new["databases"]) < int(old["databases"]):
+            raise
+
+
+@contextlib.contextmanager
+def discarding_snapshot(settings: Settings):
+    """Remove a snapshot that the block creates for a server without save points: a crash would bring back old keys."""
+    path = data_files.get_path(settings, "dbfilename")
+    is_temporary = not settings["save"] and not os.path.exists(path)
+    yield
+    if is_temporary and os.path.exists(path):
+        os.unlink(path)
+
+
+def verify_save(client, unit, old: Settings, new: Settings, carry):
+    """Write the files that the shutdown and the next start depend on, or raise RuntimeError with the server's log."""
+    try:
+        if needs_aof_rewrite(old, new):
+            rewrite_aof(client, old, new)
+        if old["appendonly"] == "yes":
+            redis_server.let_stop(client)
+            if client.info("persistence")["aof_last_write_status"] != "ok":
+                raise RuntimeError("aof_last_write_status is not ok")
+        if old["save"] or carry:
+            with discarding_snapshot(old):
+                redis_server.save(client)
+    except RuntimeError as error:
+        log = logs.last(logs.tail(old["logfile"]) or systemd.last_words(unit))
+        raise RuntimeError(
+            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {text_of(error)}. It may reject writes until a save "
+            "succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
+        ) from error
+
+
+def needs_copy(have: Have) -> bool:
+    """Whether a risk was confirmed, or a stopped server will load other files than its redis.conf specifies."""
+    configured = have["running"] or have["on_disk"] or have["wanted"]
+    return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")
+
+
+def keep_copy(have: Have, client) -> str:
+    """Keep a copy of the current data and return how to recover it, or "" if there is no data."""
+    settings = have["current"]
+    if not client or not have["keys"]:
+        return data_files.keep_copy(settings)
+    with discarding_snapshot(settings):
+        redis_server.save(client)
+        return data_files.keep_copy({**settings, "appendonly": "no"})

@@ -1,0 +1,44 @@
+"""Detect an existing server on which rename-command has disabled a command that the collection needs."""
+
+import contextlib
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import commands
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+
+
+class Unmanageable(Refused):
+    """A running server that the operator must repair before a run can observe it."""
+
+
+def find_renamed(path, text) -> dict[str, str]:
+    """Return {command: "file line N"} for the required commands that a configuration or its includes rename."""
+    return {
+        arguments[0].upper(): f"{file} line {number}"
+        for file, number, line in redis_include.locate_lines(path, text)
+        if "rename-command" in line.lower()
+        for name, arguments, _line in redis_conf.directives(line)
+        if name == "rename-command" and arguments and arguments[0].lower() in commands.TOOLKIT
+    }
+
+
+@contextlib.contextmanager
+def verified(unit, renamed, link):
+    """Raise Unmanageable if the server that the block connects `link` to lacks a required command."""
+    try:
+        yield
+        missing = [name for name in renamed if link.client.execute_command("COMMAND", "INFO", name) == [None]]
+    except (redis_server.RedisError, redis_server.WrongPassword) as error:
+        if not (match := re.search(r"unknown command [`'](\w+)", str(error))):
+            raise
+        missing = sorted({match[1].upper(), *renamed})
+    if missing:
+        lines = ", ".join(f"{name} ({renamed.get(name, 'no longer in the configuration file')})" for name in missing)
+        raise Unmanageable(
+            f"[REDIS_COMMAND_UNAVAILABLE] rename-command has disabled commands that Cistern needs: {lines}. Remove "
+            f"these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To deny "
+            "commands to applications, use redis_users."
+        )

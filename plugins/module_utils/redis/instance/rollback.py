@@ -1,0 +1,131 @@
+"""Restore the configuration that an instance had before a failed start.
+
+The previous redis.conf cannot simply be put back. Since it was replaced, the server may have received a new password,
+primary or AOF state, and the old values would lock clients out or load stale data.
+"""
+
+import contextlib
+import json
+import os
+
+from ansible_collections.cistern.core.plugins.module_utils.host import atomic, files, folders, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import AT_START, differences
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
+
+# CONFIG GET joins the arguments of these directives with spaces.
+MULTIPLE_ARGUMENTS = (
+    *("bind", "save", "client-output-buffer-limit", "oom-score-adj-values", "latency-tracking-info-percentiles"),
+    *("shutdown-on-sigint", "shutdown-on-sigterm"),
+)
+# The guard has approved the start of a stopped server with the new values of these directives only.
+GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmemory-policy")
+
+
+def record_running(want: Want, have: Have, client) -> dict:
+    """Return {run_id, files, lines}: the drop-ins of the running process and the lines that CONFIG GET omits.
+
+    The first call for a process stores them in /run, because its restart may be left to a later run.
+    """
+    path, run_id = os.path.join(systemd.STAMPS, f"{want['unit']}.rollback"), client.info("server")["run_id"]
+    with contextlib.suppress(FileNotFoundError, ValueError), open(path, encoding="utf-8") as file:
+        if (record := json.load(file))["run_id"] == run_id:
+            return record
+    lines = [
+        f"{line}\n"
+        for name, arguments, line in redis_conf.directives(_get_observed_text(want, have))
+        if name in AT_START and arguments and _is_in_effect(client, name, arguments)
+    ]
+    record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
+    folders.make(systemd.STAMPS)
+    atomic.write(path, json.dumps(record), mode=0o600)
+    return record
+
+
+def _is_in_effect(client, name, arguments):
+    if name == "loadmodule":
+        return bool(client.execute_command("MODULE", "LIST"))
+    return client.execute_command("COMMAND", "INFO", arguments[0]) == [None]
+
+
+def _get_observed_text(want, have):
+    found = have["files"][want["conf"]["path"]]
+    return found["text"] if found else ""
+
+
+def _get_drop_ins(want, have):
+    paths = [file["path"] for file in want["files"] if file.get("unit") or file.get("manager")]
+    return {path: have["files"][path] for path in paths}
+
+
+def prepare_restart(want: Want, have: Have, client) -> dict:
+    """Return {path: observed file or None} that starts the server as it is running now."""
+    record, running, path = record_running(want, have, client), have["current"], want["conf"]["path"]
+    conf = files.observe([path])[path]
+    names = [
+        name
+        for name in differences(get_next_settings(want, have), running, want["aliases"])
+        if name in running and name not in AT_START and not name.startswith(redis_users.KEY)
+    ]
+    text = conf["text"]
+    if names or redis_conf.only(text, AT_START) != record["lines"]:
+        text = redis_conf.without(text, [*names, *AT_START]) + record["lines"]
+        text += "".join(_format_line(name, running[name]) for name in names)
+    if "aclfile" in names:
+        users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
+        text = redis_conf.without(text, ["user"]) + "".join(f"{user}\n" for user in users)
+    return {**record["files"], path: {**conf, "text": text}}
+
+
+def _format_line(name, value):
+    return f"{name} {value if value and name in MULTIPLE_ARGUMENTS else json.dumps(value, ensure_ascii=False)}\n"
+
+
+def prepare_start(want: Want, have: Have) -> dict:
+    """Return {path: observed file or None} that undoes this run's changes to a stopped server.
+
+    The result is empty if the previous configuration is invalid, refers to other data, or is the package's default,
+    which has no password.
+    """
+    path, text, previous = want["conf"]["path"], _get_observed_text(want, have), have["on_disk"]
+    identity = (*data_files.DEFAULTS, "cluster-enabled")
+    if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
+        return {}
+    if redis_conf.MARK not in text and files.as_packaged(path, text):
+        return {}
+    conf = files.observe([path])[path]
+    if conf["text"] != text:
+        text = redis_conf.without(text, GUARDED_DIRECTIVES) + redis_conf.only(conf["text"], GUARDED_DIRECTIVES)
+    acl_file = {os.path.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
+    return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
+
+
+def roll_back(unit, previous, start, error) -> RuntimeError:
+    """Restore the `previous` files, call `start()`, and return the error to report for the now running server.
+
+    Raises `error`, the failure of the first start, if no file differs, and RuntimeError if this start fails too.
+    """
+    current = files.observe(previous)
+    paths = [path for path in previous if (previous[path] or {}).get("text") != (current[path] or {}).get("text")]
+    if not paths:
+        raise error
+    try:
+        systemd.do("stop", unit)
+        for path in paths:
+            file = previous[path]
+            files.write({**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True})
+        systemd.do("daemon-reload")
+        start()
+    except (RuntimeError, OSError) as second_error:
+        raise RuntimeError(
+            "[REDIS_ROLLBACK_FAILED] The server is down. It starts with neither the new nor the previous configuration."
+            f"\nNew configuration: {error}\nPrevious configuration: {second_error}"
+        ) from error
+    return RuntimeError(
+        "[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new configuration and is running with the "
+        f"previous one (restored: {', '.join(paths)}). Fix the cause before the next run: {text_of(error)}"
+    )

@@ -1,0 +1,103 @@
+"""A restart verifies that the data can be saved and loaded, and rolls back a configuration that fails to start."""
+
+import hashlib
+import shutil
+
+import pytest
+from local_host import ModuleFailed
+from local_keys import KEYS, write_keys
+from messages import Message, raises
+
+# The temporary server that validates a configuration does not open this socket.
+UNSTARTABLE = {"unixsocket": "/nonexistent/redis.sock"}
+
+
+def read_drop_ins(instance):
+    return {path: path.read_text() for path in instance.host.path("/etc/systemd").rglob("*.conf")}
+
+
+def test_full_disk_is_refused_before_any_change(instance, monkeypatch):
+    write_keys(instance)
+    full = shutil.disk_usage("/")._replace(free=4096)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
+    assert instance.observe()["wrong"] == []
+    instance.variables["redis_config"] = {"databases": 20}
+    assert instance.observe()["wrong"] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
+
+
+def test_restart_depends_on_a_new_save_instead_of_the_last_status(instance, reconfigure):
+    write_keys(instance)
+    pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
+    snapshot.mkdir()
+    with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "Is a directory"):
+        reconfigure({"databases": 20})
+    assert instance.service.pid == pid
+    snapshot.rmdir()
+    reconfigure({"databases": 20})
+    assert instance.service.pid != pid and instance.call("DBSIZE") == KEYS
+
+
+@pytest.mark.parametrize(
+    "change", [{"rename-command": ['FLUSHDB ""']}, {"rename-command": ["FLUSHDB other"], "hz": 20}, {"databases": 4}]
+)
+def test_rewrites_the_aof_before_writing_a_configuration_that_cannot_replay_it(instance, reconfigure, change):
+    reconfigure({"appendonly": True})
+    write_keys(instance)
+    instance.client(db=9).pipeline(transaction=False).set("key", 1).flushdb().execute()
+    instance.variables["redis_config"] |= change
+    instance.configure()
+    instance.service.restart()
+    assert instance.call("DBSIZE") == KEYS
+
+
+def test_rollback_in_a_later_run_keeps_live_changes_users_and_keys(instance, reconfigure):
+    instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
+    reconfigure({"appendonly": True, "rename-command": ['KEYS ""']})
+    drop_ins, password = read_drop_ins(instance), "another password of the server"
+    acl_file = instance.host.path("/etc/redis/users.acl")
+    acl_file.write_text(f"user default on #{hashlib.sha256(password.encode()).hexdigest()} ~* &* +@all\n")
+    change = {**UNSTARTABLE, "save": "", "maxclients": 70000, "aclfile": str(acl_file)}
+    instance.variables.update(redis_config=change, redis_password=password)
+    instance.configure()
+    assert read_drop_ins(instance) != drop_ins
+    (instance.data_directory / "dump.rdb").unlink()
+    write_keys(instance)
+
+    with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK", "Unix socket"):
+        reconfigure({**change, "hz": 20})
+    assert instance.call("DBSIZE") == KEYS and instance.get_config("hz") == "20"
+    assert instance.client(username="cart", password="password of the cart").ping()
+    assert "keys" not in instance.client().command_list()
+    assert read_drop_ins(instance) == drop_ins and not (instance.data_directory / "dump.rdb").exists()
+
+
+def test_rolls_back_a_stopped_server_and_its_acl_file(instance, reconfigure):
+    acl_file = instance.host.path("/etc/redis/users.acl")
+    acl_file.write_text(f"user default on #{hashlib.sha256(instance.password.encode()).hexdigest()} ~* &* +@all\n")
+    reconfigure({"aclfile": str(acl_file)})
+    write_keys(instance)
+    instance.service.stop()
+    instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
+    with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK", "Unix socket"):
+        reconfigure({"aclfile": str(acl_file), **UNSTARTABLE})
+    assert instance.call("DBSIZE") == KEYS and "cart" not in acl_file.read_text()
+    instance.variables["redis_users"] = []
+    assert reconfigure({"aclfile": str(acl_file)}) == []
+
+
+@pytest.mark.parametrize("rename", ['CONFIG ""', "INFO hidden-name", "BGSAVE hidden-name"])
+def test_reports_the_line_that_disables_a_required_command(instance, rename):
+    instance.config_file.write_text(f"\nrename-command {rename}\n{instance.config_file.read_text()}")
+    instance.service.restart()
+    [error] = instance.observe()["wrong"]
+    assert error == Message("REDIS_COMMAND_UNAVAILABLE", [instance.config_file, 2], rename.split()[0], instance.unit)
+    assert "hidden-name" not in error
+    instance.service.stop()
+    instance.deployment.converge()
+    assert instance.call("INFO") and instance.get_config("hz") and instance.call("BGSAVE")
+
+
+def test_restores_write_access_to_the_configuration_directory(instance, reconfigure):
+    instance.config_file.parent.chmod(0o555)
+    assert reconfigure({}) == [Message("FILE_WRITE", instance.config_file.parent)]
+    assert instance.call("CONFIG REWRITE")

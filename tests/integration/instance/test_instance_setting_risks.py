@@ -1,0 +1,101 @@
+"""Settings that endanger existing data require confirmation. The unit tests cover each rule."""
+
+import shutil
+
+import pytest
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from local_redis import start_server
+from messages import Message, raises
+from waiting import wait_for
+
+KEYS = 800
+
+
+def fill(server):
+    """Write about 8 MB."""
+    with server.client() as client:
+        for number in range(KEYS):
+            client.setrange(f"key:{number}", 10_000, "x")
+
+
+@pytest.mark.parametrize("state", ["running", "stopped"])
+def test_lower_limit_requires_confirmation_and_keeps_a_copy(instance, network, state):
+    deployment, original = instance.deployment, instance.config_file.read_text()
+    fill(instance)
+    if state == "stopped":
+        instance.service.stop()
+    for policy, code in (("noeviction", "REDIS_SETTING_BLOCKS_WRITES"), ("allkeys-lru", "REDIS_SETTING_EVICTS_KEYS")):
+        deployment.variables["redis_config"] = {"maxmemory": "4mb", "maxmemory-policy": policy}
+        for run in (deployment.validate, deployment.configure, lambda: deployment.configure(check=True)):
+            with raises(ModuleFailed, code, "4.0 MiB", KEYS, "cistern_confirm=cache"):
+                run()
+    assert instance.config_file.read_text() == original
+
+    deployment.variables["cistern_confirm"] = "other,cache"
+    steps = instance.configure()["steps"]
+    wait_for(lambda: instance.call("DBSIZE") < KEYS)
+    instance.call("SAVE")
+    [copy] = instance.data_directory.glob("*/**/dump.rdb")
+    assert str(copy.parent) in steps[0]
+    recovered = start_server(network)
+    shutil.copy(copy, recovered.data_directory)
+    recovered.service.restart()
+    assert recovered.call("DBSIZE") == KEYS
+
+
+def test_full_cache_with_an_unchanged_limit_is_never_refused(instance, reconfigure):
+    reconfigure({"maxmemory": "4mb"})
+    fill(instance)
+    assert instance.call("INFO")["evicted_keys"]
+    reconfigure({"maxmemory": "4mb", "maxmemory-policy": "allkeys-lfu", "databases": 20})
+    instance.service.stop()
+    reconfigure({"maxmemory": "4mb"})
+    assert instance.call("DBSIZE")
+
+
+def test_risk_on_the_last_replica_stops_the_run_before_any_change(network):
+    deployment = Deployment(network, 1, redis_mode="replication")
+    replica = deployment.add_instance(redis_host_config={"appendonly": True})
+    primary = deployment.converge().instances[0]
+    primary.call("SET", "key", 1)
+    wait_for(lambda: replica.call("DBSIZE"))
+    replica.variables.clear()
+    deployment.variables["redis_config"] = {"hz": 20}
+    with raises(ModuleFailed, "REDIS_SETTING_REDUCES_DURABILITY", "appendonly", replica.name):
+        deployment.converge()
+    assert primary.get_config("hz") == "10"
+
+
+@pytest.mark.parametrize("line", ["", "no-such-directive 1\n", 'rename-command CONFIG ""\n'])
+def test_protects_an_aof_that_the_configuration_file_does_not_enable(instance, reconfigure, line):
+    instance.call("SAVE")
+    instance.call("CONFIG SET", "appendonly", "yes")
+    wait_for(lambda: not instance.call("INFO")["aof_rewrite_in_progress"])
+    fill(instance)
+    instance.service.kill()
+    instance.config_file.write_text(instance.config_file.read_text() + line)
+    assert instance.observe()["wrong"] == [Message("REDIS_SETTING_REDUCES_DURABILITY", "appendonly")]
+    reconfigure({"appendonly": True})
+    assert instance.call("DBSIZE") == KEYS
+
+
+def test_aof_enabled_only_in_the_file_does_not_empty_the_server(instance, reconfigure):
+    fill(instance)
+    instance.config_file.write_text(instance.config_file.read_text() + "appendonly yes\n")
+    with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "appendonly"):
+        instance.configure("restart", force_restart=True)
+    instance.service.stop()
+    reconfigure({"appendonly": True})
+    assert instance.call("DBSIZE") == KEYS
+
+
+def test_empty_aof_does_not_replace_an_older_snapshot(instance, reconfigure):
+    fill(instance)
+    original = instance.config_file.read_text()
+    instance.config_file.write_text(original + "appendonly yes\n")
+    instance.service.restart()
+    instance.service.kill()
+    instance.config_file.write_text(original)
+    reconfigure({})
+    assert instance.call("DBSIZE") == KEYS

@@ -1,0 +1,93 @@
+"""Which setting changes the guard refuses, given the data of a running or stopped server."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
+from deep_merge import deep_merge
+from instance_usual import SETTINGS, usual
+from messages import codes_in
+
+EVICTS, BLOCKS = ["REDIS_SETTING_EVICTS_KEYS"], ["REDIS_SETTING_BLOCKS_WRITES"]
+WEAKENS, UNVERIFIED = ["REDIS_SETTING_REDUCES_DURABILITY"], ["REDIS_SETTING_UNVERIFIED"]
+AOF, NO_EVICTION = {"appendonly": "yes"}, {"maxmemory-policy": "noeviction"}
+USED_BYTES = 100 << 20
+
+
+def limit(megabytes):
+    return {"maxmemory": str(megabytes << 20)}
+
+
+def find_refusals(old, change, running=True, keys=5, confirm=(), **observed):
+    want, have = usual()
+    old = SETTINGS | old
+    have |= {"current": old, "on_disk": old, "wanted": old | change, "running": None, "online_replicas": None}
+    if running:
+        have |= {"running": old, "keys": keys, "memory_bytes": USED_BYTES, "online_replicas": 0}
+    else:
+        have["data"] |= {"has_data": bool(keys), "keys": keys, "memory_bytes": USED_BYTES}
+    want, have = {**want, "confirm": confirm, "restart": False}, deep_merge(have, observed)
+    try:
+        safety.guard(plan(want, have), STEP_HAZARDS, want, have)
+    except LosesData as error:
+        return codes_in(error)
+    return []
+
+
+@pytest.mark.parametrize("running", [True, False], ids=["running", "stopped"])
+@pytest.mark.parametrize(
+    ("old", "change", "codes"),
+    [
+        (limit(0) | AOF, limit(64) | {"appendonly": "no"}, EVICTS + WEAKENS),
+        (limit(0), limit(105), EVICTS),
+        (limit(0), limit(128), []),
+        (NO_EVICTION, limit(64), BLOCKS),
+        (limit(100), {"hz": "20", "maxmemory-policy": "allkeys-lfu"}, []),
+        (limit(100), limit(101), []),
+        (limit(100), limit(0), []),
+        (limit(100), NO_EVICTION, BLOCKS),
+        (limit(100) | NO_EVICTION, {"maxmemory-policy": "volatile-ttl"}, EVICTS),
+        (limit(100) | {"replica-ignore-maxmemory": "yes"}, {"replica-ignore-maxmemory": "no"}, EVICTS),
+        ({}, {"save": ""}, WEAKENS),
+        ({}, {"save": "3600 1"}, WEAKENS),
+        ({}, {"save": "60 10000"}, WEAKENS),
+        ({}, {"save": "", **AOF}, []),
+        ({"save": "3600 1 300 100 60 10000"}, {"save": "900 1 300 10"}, []),
+        ({"save": TEMPORARY_SAVE_POINT}, {"save": ""}, []),
+        ({"shutdown-on-sigterm": "default"}, {"shutdown-on-sigterm": "nosave"}, WEAKENS),
+        (AOF, {"appendfsync": "no"}, WEAKENS),
+        (AOF, {"appendfsync": "always"}, []),
+        ({}, {"appendfsync": "no"}, []),
+        (AOF | {"no-appendfsync-on-rewrite": "no"}, {"no-appendfsync-on-rewrite": "yes"}, WEAKENS),
+        ({}, {"min-replicas-to-write": "1"}, BLOCKS),
+        ({"min-replicas-to-write": "1"}, {"min-replicas-to-write": "0"}, []),
+        ({}, {"cluster-enabled": "yes"}, ["REDIS_CLUSTER_MODE_CHANGED"]),
+    ],
+    ids=str,
+)
+def test_only_unconfirmed_risks_to_existing_keys_are_refused(old, change, codes, running):
+    assert find_refusals(old, change, running) == find_refusals(old, change, running, confirm=["other"]) == codes
+    assert find_refusals(old, change, running, confirm=["cache"]) == find_refusals(old, change, running, keys=0) == []
+
+
+@pytest.mark.parametrize(
+    ("old", "change", "observed", "codes"),
+    [
+        ({}, {"min-replicas-to-write": "1"}, {"online_replicas": 1}, []),
+        ({"min-replicas-to-write": "1"}, {"min-replicas-to-write": "0"}, {"online_replicas": 1}, WEAKENS),
+        ({}, {"maxclients": "50"}, {"clients": 60}, BLOCKS),
+        ({"save": ""}, {"save": "900 1"}, {"unsaved": {"rdb_last_bgsave_status": "err"}}, BLOCKS),
+        ({}, AOF | {"appenddirname": "other"}, {}, ["REDIS_DATA_PATH_CHANGED"]),
+        ({}, AOF, {"data": {"free_bytes": 20 << 20}}, ["REDIS_DISK_SPACE_LOW"]),
+        ({}, AOF, {"data": {"free_bytes": 20 << 20, "bytes": 10 << 20, "memory_bytes": USED_BYTES}}, []),
+        (limit(64), {}, {"running": False}, EVICTS),
+        (AOF, {"databases": "4"}, {"running": False}, UNVERIFIED),
+        (AOF, limit(200), {"running": False, "data": {"exact": False, "loads": "aof"}}, UNVERIFIED),
+        (AOF, {}, {"running": False, "data": {"exact": False, "loads": "aof"}}, []),
+    ],
+    ids=str,
+)
+def test_risk_depends_on_the_observed_state(old, change, observed, codes):
+    assert find_refusals(old, change, **observed) == codes
