@@ -86,6 +86,7 @@ nav:
       - redis-remove.md
       - redis-restore.md
       - citus-restore.md
+      - citus-recovery.md
       - citus-rotate.md
       - citus-rebalance.md
       - citus-upgrade.md

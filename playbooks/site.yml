@@ -101,7 +101,7 @@
       tags: [always]
 
     - name: Validate the inventory of Citus against the machines
-      cistern.core.citus_check: {machines: true, observed: __observed}
+      cistern.core.citus_check: {machines: true, observed: __observed, confirm: "{{ cistern_confirm | default([]) }}"}
       run_once: true
       check_mode: false
       when: "'citus' in groups"

@@ -1,9 +1,11 @@
 """Validate the inventory of a Citus cluster, on the controller, before a machine is touched."""
 
+from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
@@ -35,7 +37,10 @@ class ActionModule(InventoryCheck):
         if variable:
             errors = [*errors, *citus_removal.problems(nodes, options, target)]
         claims = {} if variable else host_claims.of_citus(nodes, options)
+        lost = []
         if self._task.args.get("machines"):
+            if not errors:
+                errors, lost = self._check_data(self._cluster(nodes, options, target, claims)["nodes"])
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
             more, risks = host_checks.of_citus(claims, observed, nodes)
             more += [text for node in nodes for text in self._wrong(node)]
@@ -44,7 +49,14 @@ class ActionModule(InventoryCheck):
             if not boolean(self._task.args.get("upgrading", False)):
                 more += [text for node in nodes for text in self._version(node, options)]
             errors, warnings = [*errors, *more], [*warnings, *risks]
-        return errors, warnings, lambda: self._cluster(nodes, options, target, claims)
+        return errors, warnings, lambda: {**self._cluster(nodes, options, target, claims), "lost": lost}
+
+    def _check_data(self, endpoints):
+        args, hostvars = self._task.args, self.vars["hostvars"]
+        observed = {node["host"]: hostvars.raw_get(node["host"]).get(self._register()) or {} for node in endpoints}
+        is_maintenance = args.get("names") or any(boolean(args.get(name, False)) for name in ("upgrading", "rotating"))
+        confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
+        return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
 
     def _cluster(self, nodes, options, target, claims):
         gone = citus_removal.leaving(nodes, options, target)

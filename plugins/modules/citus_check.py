@@ -9,6 +9,8 @@ description:
   - Looks at all hosts of the groups C(citus_coordinator) and C(citus).
 author: Cistern (@cistern)
 version_added: 0.1.0
+extends_documentation_fragment:
+  - cistern.core.confirm
 options:
   names:
     description:
@@ -24,6 +26,10 @@ options:
     description: The register in which they have said it, the result of M(cistern.core.observe).
     type: str
     default: __citus_observed
+  rotating:
+    description: Whether the password is being rotated, which requires every node to hold its data.
+    type: bool
+    default: false
   upgrading:
     description: Whether the version is being changed. That of a host is then not compared with the inventory.
     type: bool
@@ -49,5 +55,6 @@ names:
   type: list
   elements: str
   returned: success
+lost: {description: Hosts that were confirmed as lost and need a restore., type: list, elements: str, returned: success}
 claims: {description: By host what its machine must have free., type: dict, returned: success}
 """

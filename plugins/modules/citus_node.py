@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import shard_mo
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of, refusal
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import observe
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import guarded_plan
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
     afterwards,
@@ -34,6 +35,7 @@ description:
   - Adds and activates the nodes that are V(present). Empties those that are V(absent), waits until their shards have
     moved, and removes them. A node that the inventory lacks is told in C(notes) and left alone.
   - Nothing is touched unless every node answers and the shards that have to move can be moved.
+  - No node is added or removed while a node lacks shards or holds the data of another node or cluster.
   - Shards move in the background of the server. A run that is interrupted is finished by the next one. Where a move
     fails or the time is over, the moves are ended, and the node that was to be emptied may hold shards again.
   - Runs on the coordinator's host, as root or as O(user). Used through the action of the same name, which runs it again
@@ -153,7 +155,7 @@ def take(module, connection, want: Want):
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
         have = observe(connection, want)
-        steps = plan(want, have)
+        steps = guarded_plan(want, have)
         result["diff"] = result.get("diff") or diff(want, have)
         result.update(notes=notes(want, have), health=citus_health.health(have, hosts))
         if module.check_mode:

@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
 module: citus_password
@@ -80,7 +81,9 @@ def give(module):
     roles, password = params["roles"], params["password"]
 
     def plan(have):
-        return citus_roles.plan(roles, have, params["role"], params["phase"] == "alone")
+        steps = citus_roles.plan(roles, have, params["role"], params["phase"] == "alone")
+        guard(steps, citus_roles.STEP_HAZARDS, params, have)
+        return steps
 
     try:
         with citus_sql.connected(module) as connection:

@@ -11,9 +11,16 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import shard_mo
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import refusal
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import describe, evenness, names, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
+    STEP_HAZARDS,
+    describe,
+    evenness,
+    names,
+    plan,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
 module: citus_rebalance
@@ -31,7 +38,7 @@ extends_documentation_fragment:
   - cistern.core.postgres_connection.moves
 options:
   nodes:
-    description: The nodes by name, each with C(host), C(address) and C(port), so that moves are told by these.
+    description: Node names for messages, with the coordinator first. Each has C(host), C(address) and C(port).
     type: list
     elements: dict
     default: []
@@ -76,7 +83,7 @@ ROUNDS = 4
 
 def observe(connection, want: Want) -> Have:
     have = citus_cluster.observe(connection, [])
-    can_plan = have["group"] == 0 and citus_cluster.reachable(have) and not have["job"] and not want["stop"]
+    can_plan = have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"] and not want["stop"]
     return {**have, "moves": citus_cluster.planned(connection, want["strategy"] or None) if can_plan else []}
 
 
@@ -100,6 +107,7 @@ def take(module, connection, want: Want):
     for _round in range(ROUNDS):
         have = observe(connection, want)
         steps = plan(want, have)
+        guard(steps, STEP_HAZARDS, want, have)
         result["steps"] += [describe(step, hosts) for step in steps]
         result["moves"] += have["moves"]
         result["notes"] = evenness(have, hosts)

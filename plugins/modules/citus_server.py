@@ -4,14 +4,17 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import apply, kept_data_prefix
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import FAILURES, look, sentence
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import describe, notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import each, settled
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
 module: citus_server
@@ -22,13 +25,17 @@ description:
   - Memory and connections follow from the machine and from the number of nodes; the inventory is laid over that.
   - New settings are read by the installed server, libraries included, before they replace anything.
   - A restart happens only where the server says that a setting waits for one.
+  - If the server fails with a new configuration, the previous one is restored.
+  - Replacing a lost data directory, reducing durability and blocking writes require O(confirm).
   - Used through the action of the same name, which renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.file.conf
   - cistern.core.file.beside
+  - cistern.core.confirm
 options:
+  host: {description: Inventory name of the node., type: str, required: true}
   version: {description: Major version of PostgreSQL., type: str, required: true}
   cluster: {description: Name of the database cluster., type: str, required: true}
   data_dir: {description: Folder of its data., type: path, required: true}
@@ -59,8 +66,9 @@ options:
       - V(change) does everything but a restart, and tells in C(pending) what waits for one.
       - V(trust) writes the CAs that are trusted, and the names of nodes, so that all of them know what one will show.
       - V(restart) restarts if something waits for it, so that a play can let one node go after the other.
+      - V(revert) restores the previous settings if the new ones still need a restart.
     type: str
-    choices: [trust, change, restart]
+    choices: [trust, change, restart, revert]
     default: change
   packages: {description: Packages to look for., type: list, elements: str, default: []}
   upgrades:
@@ -82,7 +90,7 @@ notes: {description: What differs and is not ours., type: list, returned: always
 
 SPEC = {
     **NODE,
-    "phase": {"type": "str", "choices": ["trust", "change", "restart"], "default": "change"},
+    "phase": {"type": "str", "choices": ["trust", "change", "restart", "revert"], "default": "change"},
     "upgrades": {"type": "dict", "default": {}},
 }
 
@@ -116,6 +124,15 @@ def trust(module):
     module.exit_json(changed=bool(due), steps=[describe(step, want) for step in steps])
 
 
+def revert(module):
+    """Withdraw settings that another node failed to start with."""
+    want, have = look(module.params)
+    changed = bool(have["running"]) and not module.check_mode and rollback.restore({**want, "files": []}, have)
+    if changed:
+        apply({"do": "reload"}, want, have)
+    module.exit_json(changed=changed, steps=["[CITUS_CONFIG_REVERT] restore the previous settings"] if changed else [])
+
+
 def take(module):
     want, have = look(module.params)
     if module.check_mode and want["tls"]["authority"] and not have["tls"]["trusts"]:
@@ -124,6 +141,12 @@ def take(module):
     steps = plan(want, have)
     if want["restart"]:
         steps = restarting(steps, module.check_mode)
+    confirmed = [risk.loss for risk in guard(steps, STEP_HAZARDS, want, have)]
+    if not have["exists"] and have["data"]["has_files"]:
+        confirmed.append(
+            f"[CITUS_DATA_DIR_KEPT] The previous files are kept in {kept_data_prefix(have)}<time>. "
+            f"To use them again, stop the server and move that directory back to {want['data_dir']}."
+        )
     actions = [step for step in steps if step["do"] != "report"]
     _files, secret = files.revealed(module.params["files"])
     result = {
@@ -133,7 +156,7 @@ def take(module):
             for file in [want["conf"], *want["files"]]
             if file["path"] not in secret and any(step.get("path") == file["path"] for step in actions)
         ],
-        "notes": notes(want, have),
+        "notes": [*confirmed, *notes(want, have)],
     }
     if actions and not module.check_mode:
         each(lambda step: apply(step, want, have), lambda step: describe(step, want), FAILURES)(actions)
@@ -142,6 +165,8 @@ def take(module):
         steps = plan(want, have)
         left = [step for step in steps if step["do"] != "report"]
         settled(module, left, lambda step: describe(step, want), result)
+        if not steps:
+            rollback.discard(want)
     result["pending"] = [describe(step, want) for step in steps if step["do"] == "report"]
     module.exit_json(changed=bool(actions), **result)
 
@@ -150,7 +175,7 @@ def main():
     os.umask(0o022)  # the session's may keep services from what is made for them
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        (trust if module.params["phase"] == "trust" else take)(module)
+        {"trust": trust, "revert": revert}.get(module.params["phase"], take)(module)
     except FAILURES as error:
         module.fail_json(msg=sentence(error, module.params))
 

@@ -9,10 +9,11 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import observe
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import describe, notes, plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import STEP_HAZARDS, describe, notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 DOCUMENTATION = r"""
 module: citus_table
@@ -80,6 +81,7 @@ def main():
         with citus_sql.connected(module) as connection:
             have = observe(connection)
             steps = plan(want, have)
+            guard(steps, STEP_HAZARDS, module.params, have)
             for step in steps if not module.check_mode else []:
                 done.append(describe(step))
                 apply(connection, step)

@@ -63,6 +63,8 @@ options:
       addresses: {description: Where clients connect., type: list, elements: str, required: true}
       port: {description: Its port., type: int, required: true}
       certificates: {description: Files of certificates., type: list, elements: path, required: true}
+      database: {description: The Citus database., type: str, required: true}
+      data_dir: {description: The data directory., type: path, required: true}
       packages: {description: The packages of the server., type: list, elements: str, required: true}
 """
 EXAMPLES = r"""
@@ -112,6 +114,8 @@ SPEC = {
             "addresses": {"type": "list", "elements": "str", "required": True},
             "port": {"type": "int", "required": True},
             "certificates": {"type": "list", "elements": "path", "required": True},
+            "database": {"type": "str", "required": True},
+            "data_dir": {"type": "path", "required": True},
             "packages": {"type": "list", "elements": "str", "required": True},
         },
     },

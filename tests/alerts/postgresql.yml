@@ -121,6 +121,76 @@ tests:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 25m, alertname: PostgresqlSlotKeepsWal, exp_alerts: []}
+  - name: 'CitusShardsMissing: a dropped shard table'
+    interval: 1m
+    input_series:
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '8x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="worker1"}', values: '8 7x30'}
+      - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: CitusShardsMissing, exp_alerts: []}
+      - eval_time: 6m
+        alertname: CitusShardsMissing
+        exp_alerts:
+          - exp_labels: {deployment: citus, severity: critical}
+            exp_annotations: {values: '<citus><1>'}
+  - name: 'CitusShardsMissing: a reinstalled machine without exporters'
+    interval: 1m
+    input_series:
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '8x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="worker1"}', values: '8 stale'}
+      - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '0x30'}
+      - {series: 'up{job="node", instance="worker1"}', values: '0x30'}
+      - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: CitusShardsMissing, exp_alerts: []}
+      - eval_time: 6m
+        alertname: CitusShardsMissing
+        exp_alerts:
+          - exp_labels: {deployment: citus, severity: critical}
+            exp_annotations: {values: '<citus><8>'}
+  - name: 'CitusShardsMissing: all shards exist'
+    interval: 1m
+    input_series:
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '8x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="worker1"}', values: '8x30'}
+      - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
+  - name: 'CitusShardsMissing: a shard is being copied'
+    interval: 1m
+    input_series:
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '8x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="worker1"}', values: '9x30'}
+      - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
+  - name: 'CitusShardsMissing: only the exporter is down'
+    interval: 1m
+    input_series:
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
+      - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '8x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
+      - {series: 'citus_local_shards{job="postgresql", deployment="citus", instance="worker1"}', values: '8 stale'}
+      - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '0x30'}
+      - {series: 'up{job="node", instance="worker1"}', values: '1x30'}
+      - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
   - name: 'CitusNodeInactive: one of two'
     interval: 1m
     input_series:

@@ -139,7 +139,10 @@ def usual():
         "inventory": "-i inventories/staging",
         "limits": dict(LIMITS),
         "sentinels": {},
-        "cluster": {"coordinator": {"host": "db1"}},
+        "cluster": {
+            "coordinator": {"host": "db1"},
+            "nodes": [{"host": "db1", "address": "192.0.2.15", "port": 5432, "state": "present"}],
+        },
         "deployments": {
             "cache": {
                 "name": "cache", "mode": "sentinel", "quorum": 2, "initial_primary": "redis1",
@@ -168,6 +171,14 @@ def usual():
         "citus": {
             "unit": {**unit(), "enabled": "enabled-runtime"},
             "sockets": [{"address": "192.0.2.15", "port": 5432, "pid": 0, "program": ""}],
+            "data": {"path": "/var/lib/postgresql/17/citus", "is_initialized": True},
+            "metadata": {
+                "group": 0,
+                "nodes": [{"address": "192.0.2.15", "port": 5432, "group": 0, "id": 1, "synced": True}],
+                "placements": {"0": "102008 102009"},
+                "sole_copies": {"0": 2},
+                "shard_tables": "102008 102009",
+            },
             "endpoints": {"192.0.2.15 5432": {"connects": True}},
             "certificates": {"/etc/ssl/cistern-citus/node.crt": {"exists": True, "ends": 1000000 + 300 * 86400}},
         },

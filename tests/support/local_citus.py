@@ -133,7 +133,7 @@ class LocalCitus(contextlib.ExitStack):
         moves = {"nodes": workers, "seconds": TIMEOUT_SECONDS, "poll": TIMEOUT_SECONDS}
         defaults = {
             "citus_node": {**moves, "coordinator": self.coordinator.inventory_entry()},
-            "citus_rebalance": moves,
+            "citus_rebalance": {**moves, "nodes": [node.inventory_entry() for node in self.nodes]},
             "citus_table": {"tables": TABLES},
         }
         return {**self.coordinator.module_params(DATABASE), **defaults[module], **options}

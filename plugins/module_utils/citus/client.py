@@ -17,6 +17,8 @@ Error = psycopg2.Error if psycopg2 else RuntimeError
 # Two runs at once would each plan from what the other changes. A run that was killed keeps its lock until the server
 # has ended its last statement.
 LOCK = "pg_catalog.hashtext('cistern')"
+# Session settings that give a deadline to observations, and to changes that wait for another session's lock.
+OBSERVE_TIMEOUT, LOCK_TIMEOUT = {"timeout": "statement_timeout=2min"}, {"timeout": "lock_timeout=5min"}
 
 
 class Absent(Exception):
@@ -62,7 +64,7 @@ def short(name):
 
 
 def connect(params):
-    """Return a connection that commits each statement; `params` are those of options.CONNECTION."""
+    """Return a connection that commits each statement; `params` are those of options.CONNECTION and a timeout."""
     if psycopg2 is None:
         raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")
     socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
@@ -77,7 +79,7 @@ def connect(params):
                 user=params["user"],
                 connect_timeout=10,
                 application_name="cistern",
-                options=options(),
+                options=f"{options()} -c {params['timeout']}" if "timeout" in params else options(),
                 cursor_factory=psycopg2.extras.RealDictCursor,
             )
     except Error as error:
@@ -92,7 +94,7 @@ def connect(params):
 @contextlib.contextmanager
 def connected(module):
     """Connect, and keep other runs out unless this one only looks."""
-    connection = connect(module.params)
+    connection = connect({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:
             take_lock(connection)

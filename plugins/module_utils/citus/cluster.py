@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
+import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus import membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import (
     Answer,
     Cluster,
     Job,
     Local,
+    Metadata,
     Move,
     Node,
     NodeState,
@@ -17,7 +20,11 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.contract import
     Shards,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 
+# The coordinator's key in Cluster["metadata"]. An empty coordinator has no registered endpoint.
+COORDINATOR = "coordinator"
 # Asked at each node over the connections that Citus itself uses: address, password and certificate are proven with it.
 _QUESTION = """SELECT pg_catalog.json_build_object(
     'extension', (SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'),
@@ -65,22 +72,71 @@ def identity(connection) -> Server:
 
 def observe(connection, endpoints) -> Cluster:
     """Return the state of the cluster; `endpoints` are nodes that it may not know yet."""
-    known = nodes(connection)
+    server, known = identity(connection), nodes(connection)
     answered = answers(connection, [*known, *endpoints])
+    metadata = collect_metadata(connection, known, answered)
     return {
-        **identity(connection),
+        **server,
+        "metadata": metadata,
         "nodes": known,
         "job": job(connection),
         "answers": answered,
-        "shards": shards(connection, known, _all_answer(known, answered)),
+        "shards": shards(connection, known, _all_answer(known, answered) and not find_damage(metadata, {})),
         "bare": bare(connection),
         "local": _local(connection),
     }
 
 
-def reachable(have: Cluster) -> bool:
-    """Whether every node that the cluster knows answers."""
-    return _all_answer(have["nodes"], have["answers"])
+def read_metadata(connection) -> Metadata:
+    """Return the metadata of the connected node."""
+    has_citus = citus_sql.value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+    return citus_sql.value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
+
+
+def collect_metadata(connection, known: dict[str, NodeState], answered: dict[str, Answer]) -> dict[str, Metadata]:
+    """Return Cluster["metadata"], through a connection to any node."""
+    metadata = _collect_once(connection, known, answered)
+    if not find_damage(metadata, {}):
+        return metadata
+    # The nodes share no snapshot, so a table that is being created or dropped can appear to lack shards.
+    time.sleep(0.5)
+    return _collect_once(connection, known, answered)
+
+
+def _collect_once(connection, known, answered) -> dict[str, Metadata]:
+    local = read_metadata(connection)
+    found = {endpoint: membership.EMPTY for endpoint, answer in answered.items() if answer["ok"]}
+    coordinator = next((endpoint for endpoint, node in known.items() if node["group"] == 0), "")
+    if local["group"] == 0:
+        found.pop(coordinator, None)
+    with_citus = [endpoint for endpoint in found if answered[endpoint]["extension"]]
+    for endpoint, (success, result) in _query_nodes(connection, with_citus, membership.METADATA_QUERY).items():
+        if not success:
+            raise Failed(f"[CITUS_METADATA_UNREADABLE] Cannot read the metadata of {endpoint}: {result}")
+        found[endpoint] = json.loads(result)
+    if local["group"] == 0 or coordinator in found:
+        found[COORDINATOR] = found.pop(coordinator, local)
+    return found
+
+
+def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
+    """Return the risks in Cluster["metadata"], which cannot be confirmed.
+
+    `hosts` is {endpoint: inventory name}, with the coordinator first.
+    """
+    if COORDINATOR not in metadata:
+        return []
+    endpoint, host = next(iter(hosts.items()), ("local socket", "localhost"))
+    workers = [
+        membership.Member(hosts.get(key, key), key, each) for key, each in metadata.items() if key != COORDINATOR
+    ]
+    damage = membership.find_damage(membership.Member(host, endpoint, metadata[COORDINATOR]), workers)
+    return [risk._replace(target=None) for risk in damage.values()]
+
+
+def is_intact(have: Cluster) -> bool:
+    """Whether every registered node responds and holds its shards."""
+    return _all_answer(have["nodes"], have["answers"]) and not find_damage(have["metadata"], {})
 
 
 def _all_answer(known, answered) -> bool:
@@ -107,6 +163,11 @@ def nodes(connection) -> dict[str, NodeState]:
 
 def answers(connection, endpoints) -> dict[str, Answer]:
     """Return {endpoint: {ok, message, extension, wal_level}}."""
+    return {endpoint: _answer(*row) for endpoint, row in _query_nodes(connection, endpoints, _QUESTION).items()}
+
+
+def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
+    """Return {endpoint: (success, the query's only value or an error message)}."""
     unique = list(dict.fromkeys(endpoints))
     if not unique:
         return {}
@@ -116,10 +177,10 @@ def answers(connection, endpoints) -> dict[str, Answer]:
         (
             [parts(endpoint)[0] for endpoint in unique],
             [parts(endpoint)[1] for endpoint in unique],
-            [_QUESTION] * len(unique),
+            [query] * len(unique),
         ),
     )
-    return {f"{row['node_name']} {row['node_port']}": _answer(row["success"], row["result"]) for row in found}
+    return {f"{row['node_name']} {row['node_port']}": (row["success"], row["result"]) for row in found}
 
 
 def _answer(success, result) -> Answer:

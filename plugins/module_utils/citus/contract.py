@@ -53,7 +53,23 @@ class Server(typing.TypedDict):
     port: int
 
 
+class Metadata(typing.TypedDict):
+    """One node's catalogs. Shard IDs are separated by spaces, because Ansible is slow with long lists."""
+
+    group: int
+    # {address, port, group, id, synced} for each row of pg_dist_node.
+    nodes: list[dict]
+    # {group: shard IDs}, on the coordinator only.
+    placements: dict[str, str]
+    # {group: number of shards that have no other placement}
+    sole_copies: dict[str, int]
+    # IDs of the shard tables that exist on this node.
+    shard_tables: str
+
+
 class Cluster(Server):
+    # By endpoint, for the workers that respond. The coordinator's key is cluster.COORDINATOR.
+    metadata: dict[str, Metadata]
     nodes: dict[str, NodeState]
     job: Job | None
     answers: dict[str, Answer]

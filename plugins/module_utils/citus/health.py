@@ -5,13 +5,14 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 
 
 def health(have: Cluster, hosts) -> list[str]:
     """Return what is not whole, as sentences; `hosts` are {endpoint: inventory host}. Pure."""
-    found = []
+    found = [str(risk) for risk in find_damage(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:

@@ -15,9 +15,14 @@ import re
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
 # The longest name that the server takes.
 LONGEST = 63
+CHANGES_PASSWORD = Hazard(
+    Effect.BLOCKS_WRITES, safeguard="Open sessions continue, and the password in the inventory remains valid."
+)
+STEP_HAZARDS = {"make": HARMLESS, "let in": HARMLESS, "give": CHANGES_PASSWORD, "take": CHANGES_PASSWORD}
 
 
 class Role(typing.TypedDict):

@@ -130,6 +130,8 @@ def citus(variables):
         "log": f"/var/log/postgresql/postgresql-{version}-{cluster}.log",
         "addresses": addresses(variables["citus_bind"]),
         "port": variables["citus_port"],
+        "database": variables["citus_database"],
+        "data_dir": variables["citus_data_dir"],
         "certificates": [f"{folder}/node.crt", f"{folder}/ca.crt"],
         "packages": variables["__citus_held_packages"],
     }, variables["citus_data_dir"]

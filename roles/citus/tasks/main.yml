@@ -8,7 +8,7 @@
 # it costs no worker, where each task that is skipped costs one a host
 - name: Leave where nothing of the cluster differs
   ansible.builtin.meta: end_role
-  when: not __citus_goes_on
+  when: not __citus_goes_on and __citus_validated.lost == []
   tags: [always]
 
 - name: Lock the cluster
@@ -29,6 +29,14 @@
 - name: Make the database, its role and its extension
   ansible.builtin.import_tasks: database.yml
   tags: [citus, citus_configure]
+
+- name: Prepare lost nodes for a restore
+  ansible.builtin.include_tasks:
+    file: await_restore.yml
+    apply:
+      tags: [always]
+  when: __citus_validated.lost != []
+  tags: [always]
 
 - name: Bring the nodes together
   ansible.builtin.import_tasks: topology.yml

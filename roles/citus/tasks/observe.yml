@@ -13,6 +13,8 @@
     names: "{{ __citus_validate_target | default('') }}"
     machines: true
     upgrading: "{{ __citus_upgrading | default(false) }}"
+    rotating: "{{ __citus_rotating | default(false) }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
   register: __citus_validated
   run_once: true
   check_mode: false

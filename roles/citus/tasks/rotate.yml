@@ -11,6 +11,8 @@
 
 - name: Check the inventory, then the machines
   ansible.builtin.import_tasks: observe.yml
+  vars:
+    __citus_rotating: true
   tags: [always]
 
 - name: Rotate | Refuse what cannot be changed now

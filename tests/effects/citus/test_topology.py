@@ -21,7 +21,7 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
     archive.run(f"gpg --list-keys other@example.com > /dev/null 2>&1 || {generate}")
     wrong_key = tmp_path / "other.asc"
     wrong_key.write_text(archive.run("gpg --armor --export other@example.com") + "\n", encoding="utf-8")
-    repository, only_spare = spare.vars["citus_apt_repository"], [*JOINED, "--limit", SPARE]
+    repository, only_spare = spare.vars["citus_apt_repository"], [*JOINED, "--limit", f"{SPARE},coordinator"]
     apt_files = "find /etc/apt/sources.list.d /etc/apt/keyrings -type f"
     before = spare.run(apt_files)
 

@@ -48,6 +48,7 @@ def usual():
         "group": 0,
         "port": 5432,
         "nodes": {endpoint: {**known, "group": group} for group, endpoint in enumerate(SHORT.values())},
+        "metadata": {},
         "job": None,
         "answers": {endpoint: dict(answer) for endpoint in SHORT.values()},
         "shards": {endpoint: {"count": 8, "bytes": 80 * MB} for endpoint in SHORT.values()},

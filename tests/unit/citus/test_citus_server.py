@@ -27,7 +27,10 @@ def file(path):
 
 def usual():
     conf = file(f"{FOLDER}/conf.d/50-cistern.conf")
+    data = {"path": "/var/lib/postgresql/15/citus", "has_files": True, "is_initialized": True, "has_databases": True}
     want = {
+        "host": "db1",
+        "database": {"name": "chat"},
         "version": "15",
         "cluster": "citus",
         "data_dir": "/var/lib/postgresql/15/citus",
@@ -40,6 +43,8 @@ def usual():
     state = {"pending_restart": False, "sourcefile": conf["path"]}
     have = {
         "exists": True,
+        "data": data,
+        "configured_data": data,
         "version": (15, 20),
         "files": {each["path"]: {**each, "kind": "file", "text": "x"} for each in [conf, *want["files"]]},
         "unit": {"active": "active", "replaced": ""},

@@ -8,8 +8,9 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import cluster 
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import names, notes, plan
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import guarded_plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import names, notes
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 
 FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
 
@@ -18,17 +19,19 @@ def observe(connection, want: Want) -> Have:
     have = citus_cluster.observe(
         connection, [endpoint_of(node) for node in want["nodes"] if node["state"] == "present"]
     )
-    can_plan = want["rebalance"] and have["group"] == 0 and citus_cluster.reachable(have) and not have["job"]
+    can_plan = want["rebalance"] and have["group"] == 0 and citus_cluster.is_intact(have) and not have["job"]
     return {**have, "uneven": len(citus_cluster.planned(connection)) if can_plan else 0}
 
 
 def drift(params):
-    """Return {differs, notes, health}; what cannot be planned now is reported by phase `change`."""
+    """Return {differs, notes, health, refused}; what cannot be planned now is reported by phase `change`."""
     want = typing.cast("Want", {**params, "check": True})
     try:
-        with contextlib.closing(citus_sql.connect(want)) as connection:
+        with contextlib.closing(citus_sql.connect({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection, want)
         health = citus_health.health(have, names(want))
-        return {"differs": bool(plan(want, have)), "notes": notes(want, have), "health": health}
+        return {"differs": bool(guarded_plan(want, have)), "notes": notes(want, have), "health": health}
+    except LosesData as refusal:
+        return {"differs": True, "notes": [], "refused": list(refusal.args)}
     except FAILURES:
         return {"differs": True, "notes": []}

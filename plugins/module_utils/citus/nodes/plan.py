@@ -1,7 +1,8 @@
 """How a cluster's nodes become those of the inventory, and when that is refused: pure, so each decision is a test."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of, unmovable
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import COORDINATOR, endpoint_of, unmovable
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import NodeState
+from ansible_collections.cistern.core.plugins.module_utils.citus.membership import count_sole_copies, is_empty
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want, Worker
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
@@ -19,8 +20,10 @@ def plan(want: Want, have: Have) -> list[Step]:
     emptied = [endpoint_of(node) for node in _leaving(want, have) if have["shards"][endpoint_of(node)]["count"]]
     absent = [endpoint_of(node) for node in _absent(want)]
     dead = [endpoint for endpoint in absent if endpoint in known and _empty_and_silent(endpoint, have)]
+    replaced = [endpoint for endpoint in known if _is_replaceable(endpoint, have)]
+    known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
     # first, as the others cannot change while a node does not answer
-    steps: list[Step] = [{"do": "forget", "endpoint": endpoint} for endpoint in dead]
+    steps: list[Step] = [{"do": "forget", "endpoint": endpoint} for endpoint in dead + replaced]
     registered = next((endpoint for endpoint, node in have["nodes"].items() if node["group"] == 0), None)
     if any(node["active"] and not node["synced"] for node in known.values()):
         steps.append({"do": "sync"})
@@ -62,6 +65,14 @@ def _leaving(want: Want, have: Have) -> list[Worker]:
 
 def _empty_and_silent(endpoint, have: Have):
     return not have["answers"][endpoint]["ok"] and not have["shards"][endpoint]["count"]
+
+
+def _is_replaceable(endpoint, have: Have):
+    """Whether a worker is empty and held only copies of reference tables, so that it can join again as a new node."""
+    node, metadata = have["nodes"][endpoint], have["metadata"]
+    if not node["active"] or endpoint not in metadata or not is_empty(metadata[endpoint]):
+        return False
+    return not have["shards"][endpoint]["count"] and not count_sole_copies(metadata[COORDINATOR], node["group"])
 
 
 def _refuse_here(want: Want, have: Have):
@@ -226,7 +237,7 @@ def describe(step: Step, hosts) -> str:
         "drain": f"[CITUS_NODE_DISALLOW_SHARDS] let {host} get no more shards",
         "wait": "[CITUS_MOVE_WAIT] wait until the shards have moved",
         "remove": f"[CITUS_NODE_REMOVE] remove {host}",
-        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shard and does not answer",
+        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shard and is unreachable or empty",
     }[step["do"]]
 
 
@@ -258,6 +269,7 @@ def fresh(want: Want) -> Have:
         "group": 0,
         "port": want["coordinator"]["port"],
         "nodes": {},
+        "metadata": {},
         "job": None,
         "answers": {},
         "shards": {},

@@ -1,9 +1,28 @@
 """What a rebalance of a Citus cluster does, and when it is refused: pure, so that each decision is a test case."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of, unmovable
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
+    endpoint_of,
+    find_damage,
+    is_intact,
+    unmovable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+
+
+def _assess(_step: Step, want: Want, have: Have):
+    return find_damage(have["metadata"], names(want))
+
+
+STEP_HAZARDS = {
+    "start": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess),
+    # This step only reports a move of the job that "start" creates.
+    "move": HARMLESS,
+    "stop": HARMLESS,
+    "wait": HARMLESS,
+}
 
 
 def plan(want: Want, have: Have) -> list[Step]:
@@ -25,7 +44,8 @@ def plan(want: Want, have: Have) -> list[Step]:
     ]
     if silent:
         raise Refused(*silent)
-    if not have["moves"]:
+    # Citus cannot list the moves of a damaged cluster. That must reach the guard instead of passing as balanced.
+    if not have["moves"] and is_intact(have):
         return []
     problems = unmovable(have, want["shard_transfer_mode"], hosts)
     if problems:

@@ -1,42 +1,89 @@
 """Take one step of a plan for the PostgreSQL of a Citus node. No thinking here: that is citus/server/plan.py."""
 
+import contextlib
 import os
+import signal
 import subprocess
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, folder, server, unit
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import (
+    certificate,
+    files,
+    folders,
+    reading,
+    systemd,
+    unit_start,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
 
-READY_SECONDS = 60
+READY_SECONDS, CREATE_SECONDS = 60, 600
 
 
 def apply(step: Step, want: Want, have: Have) -> None:
     """Take one step."""
     do = step["do"]
     if do == "create cluster":
-        _create(want)
+        _create(want, have)
     elif do in ("write", "remove"):
         if step["path"] == want["conf"]["path"]:
             # also where the cluster has only just been made
             citus_server_candidate.meaning(want, [])
+            rollback.save(want, have)
         files.write(_file(step, want))
     elif do == "certificate":
         certificate.install(want["tls"], USER)
     elif do == "start":
-        unit_start.run("start", unit(want), _log(want))
-        _wait_ready(want, have)
+        _start_or_roll_back("start", want, have)
     elif do == "reload":
         _reload(want, have)
     elif do == "restart":
         # after an upgrade these are other libraries than those that run
         citus_server_candidate.meaning(want, [])
-        unit_start.run("restart", unit(want), _log(want))
-        _wait_ready(want, have)
+        _start_or_roll_back("restart", want, have)
+
+
+def _start(action, want: Want, have: Have):
+    unit_start.run(action, unit(want), _log(want))
+    _wait_ready(want, have)
+
+
+def _start_or_roll_back(action, want: Want, have: Have):
+    try:
+        _start(action, want, have)
+    except RuntimeError as error:
+        if _is_in_transition(want) or not rollback.restore(want, have):
+            raise
+        try:
+            _start("restart", want, have)
+        except RuntimeError as second_error:
+            raise RuntimeError(
+                f"[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration ({text_of(error)}) "
+                f"nor the previous one ({text_of(second_error)})"
+            ) from error
+        raise _rolled_back(error) from error
+
+
+def _is_in_transition(want: Want):
+    """Whether the server is still replaying WAL or shutting down. Line 8 of postmaster.pid is its status."""
+    lines = reading.text_of(f"{want['data_dir']}/postmaster.pid").splitlines()
+    return len(lines) > 7 and lines[7].strip() in ("starting", "stopping") and os.path.exists(f"/proc/{lines[0]}")
+
+
+def _rolled_back(error):
+    return RuntimeError(
+        f"[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: {text_of(error)}"
+    )
+
+
+def kept_data_prefix(have: Have) -> str:
+    """Return the path, without its timestamp, to which a replaced data directory is moved."""
+    return f"{have['data']['path']}.replaced-"
 
 
 def _log(want: Want):
@@ -47,8 +94,17 @@ def _file(step: Step, want: Want):
     return next(file for file in [want["conf"], *want["files"]] if file["path"] == step["path"])
 
 
-def _create(want: Want):
+def _create(want: Want, have: Have):
     """Make the cluster. What a former one of this name left in its folder would be read silently: it is set aside."""
+    if have["unit"]["active"] not in ("inactive", "failed"):
+        # A server that has lost its data directory cannot shut down cleanly.
+        if have["unit"]["pid"]:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(have["unit"]["pid"], signal.SIGQUIT)
+        systemd.do("stop", unit(want))
+    if have["data"]["has_files"]:
+        os.rename(have["data"]["path"], f"{kept_data_prefix(have)}{int(time.time())}")
+        os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
     path = folder(want)
     if os.path.isdir(path):
         os.rename(path, f"{path}.before-cistern-{int(time.time())}")
@@ -56,7 +112,7 @@ def _create(want: Want):
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
     folders.make(os.path.dirname(want["data_dir"]))
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
         raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
     # its unit is made by a generator
@@ -64,29 +120,34 @@ def _create(want: Want):
 
 
 def _reload(want: Want, have: Have):
-    """Let the server read its files again; those of pg_hba.conf that it cannot read are put back first."""
+    """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
     with server(want, have) as connection:
         wrong = citus_sql.rows(
             connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         )
         if wrong:
-            _put_back(want, have)
+            rollback.restore(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
             raise Unusable(f"[CITUS_HBA_REJECTED] pg_hba.conf: {errors}")
-        before = citus_sql.rows(connection, "SELECT pg_conf_load_time() AS time")[0]["time"]
-        citus_sql.rows(connection, "SELECT pg_reload_conf()")
-        until = time.monotonic() + 10
-        while citus_sql.rows(connection, "SELECT pg_conf_load_time() AS time")[0]["time"] == before:
-            if time.monotonic() > until:
-                raise RuntimeError("[CITUS_RELOAD_TIMEOUT] the server does not read its files again; its log says why")
-            time.sleep(0.05)
+        _reload_and_wait(connection)
+        try:
+            with server(want, have):
+                pass
+        except citus_sql.Error as error:
+            if not rollback.restore(want, have):
+                raise
+            _reload_and_wait(connection)
+            raise _rolled_back(error) from error
 
 
-def _put_back(want: Want, have: Have):
-    for file in want["files"]:
-        found = have["files"][file["path"]]
-        if found and found["text"] is not None and not file.get("absent"):
-            files.write({**file, "content": found["text"]})
+def _reload_and_wait(connection):
+    before = citus_sql.value(connection, "SELECT pg_conf_load_time()")
+    citus_sql.run(connection, "SELECT pg_reload_conf()")
+    until = time.monotonic() + 10
+    while citus_sql.value(connection, "SELECT pg_conf_load_time()") == before:
+        if time.monotonic() > until:
+            raise RuntimeError("[CITUS_RELOAD_TIMEOUT] The server did not reload its configuration; check its log")
+        time.sleep(0.05)
 
 
 def _wait_ready(want: Want, have: Have):

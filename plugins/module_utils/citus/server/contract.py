@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Metadata
+from ansible_collections.cistern.core.plugins.module_utils.citus.data_directory import DataDirectory
 from ansible_collections.cistern.core.plugins.module_utils.citus.roles import State
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate, CertificateState
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
@@ -18,6 +20,8 @@ class Database(typing.TypedDict, total=False):
 class Request(typing.TypedDict):
     """As a module is told it."""
 
+    host: str
+    confirm: list[str]
     version: str
     cluster: str
     data_dir: str
@@ -73,7 +77,13 @@ class Have(typing.TypedDict):
     facts: dict
     # of the installed server
     version: tuple[int, int] | None
+    # Whether the cluster has both a configuration and a data directory.
     exists: bool
+    # The directories named by the inventory and by the server's configuration, if there is one.
+    data: DataDirectory
+    configured_data: DataDirectory | None
+    # None if a stopped server has databases.
+    metadata: Metadata | None
     files: dict[str, FoundFile | None]
     unit: UnitState
     tls: CertificateState

@@ -1,19 +1,22 @@
 """Whether the server of a node is what the inventory says. Reads only."""
 
 import typing
+from subprocess import TimeoutExpired
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Request, Running, Want
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import folder, observe, wrong
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import notes, plan
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
 # What keeps a node from being looked at or changed.
-FAILURES = (Refused, Unusable, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent)
+FAILURES = (Refused, Unusable, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
 # What pg_settings says of a setting that is taken at a start alone.
 AT_START = "postmaster"
 
@@ -41,7 +44,7 @@ def look(params) -> tuple[Want, Have]:
     have = observe(request)
     want = wanted(params, have)
     on_disk = have["files"][want["conf"]["path"]]
-    if have["running"] and on_disk and on_disk["text"] != want["conf"]["content"]:
+    if have["running"] and have["data"]["is_initialized"] and on_disk and on_disk["text"] != want["conf"]["content"]:
         names = _restarting(want, have["running"], on_disk["text"] or "")
         have["meant"] = citus_server_candidate.meaning(want, names)
     return want, have
@@ -55,14 +58,18 @@ def _restarting(want: Want, running: Running, text) -> list[str]:
 
 
 def drift(params):
-    """Return {differs, notes, facts, tls, database, free_bytes}; what cannot be planned is left to the change."""
+    """Return {differs, notes, facts, tls, database, free_bytes, metadata, replaces_data, refused}."""
     want, have = look({**params, "phase": "observe", "upgrades": {}})
     try:
-        found = {"differs": plan(want, have) != [], "notes": notes(want, have)}
-    except Refused:
-        found = {"differs": True, "notes": []}
+        steps = plan(want, have)
+        guard(steps, STEP_HAZARDS, want, have)
+        found = {"differs": steps != [], "notes": notes(want, have)}
+    except Refused as refusal:
+        found = {"differs": True, "notes": [], "refused": list(refusal.args)}
     return {
         **found,
+        "metadata": have["metadata"],
+        "replaces_data": not have["exists"] and bool(have["configured_data"] or have["data"]["has_databases"]),
         "facts": {**have["facts"], "version": have["version"], "wrong": wrong(want)},
         "tls": have["tls"],
         "database": have["database"] or {"exists": False, "owner": None, "role": None, "extensions": {}},

@@ -8,7 +8,9 @@ import re
 import subprocess
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import (
     Database,
     FoundDatabase,
@@ -18,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, folders, libraries, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import postgresql
 
 ETC, SOCKETS, USER = "/etc/postgresql", "/var/run/postgresql", "postgres"
 
@@ -35,10 +38,16 @@ def observe(want: Request) -> Have:
     """Return what is there; `running` is None where the server does not answer."""
     facts = machine.observe(want["packages"], want["other_files"], want.get("claims"))
     paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
+    data = data_directory.observe(want["data_dir"])
+    clusters = postgresql.observe(f"{folder(want)}/postgresql.conf")
+    configured = data_directory.observe(clusters[0]["folder"] or want["data_dir"]) if clusters else None
     have: Have = {
         "facts": facts,
         "version": installed_version(want["version"]),
-        "exists": os.path.exists(f"{folder(want)}/postgresql.conf"),
+        "exists": bool(configured and (configured["is_initialized"] or data["is_initialized"])),
+        "data": data,
+        "configured_data": configured,
+        "metadata": membership.EMPTY,
         "files": files.observe(paths),
         "unit": systemd.observe(unit(want)),
         "tls": certificate.observe(want["tls"]),
@@ -52,15 +61,18 @@ def observe(want: Request) -> Have:
     if not have["exists"]:
         # what a former cluster left there is set aside as this one is made
         have["files"].update({path: None for path in paths if path.startswith(f"{folder(want)}/")})
-    if have["unit"]["active"] in ("active", "reloading"):
+    elif have["unit"]["active"] in ("active", "reloading"):
         with server(want, have) as connection:
             running = have["running"] = _running(connection)
             database = have["database"] = _database(connection, want["database"])
         if database["exists"]:
             with server(want, have, want["database"]["name"]) as connection:
                 database["extensions"], database["library"] = _extensions(connection)
+                have["metadata"] = read_metadata(connection)
         have["unread"] = files.newer(paths, running["loaded"]) or certificate.unread(want["tls"], running["loaded"])
         have["versions"] = _versions(want, have, running, database)
+    elif configured != data or data["has_databases"]:
+        have["metadata"] = None
     return have
 
 
@@ -79,7 +91,7 @@ def wrong(want: Request) -> list[str]:
 def server(want: Request, have: Have, database="postgres"):
     """Return a connection to the server of this machine, which closes at the end of a with statement."""
     connection_args = {"port": port_on_disk(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
-    return contextlib.closing(citus_sql.connect(connection_args))
+    return contextlib.closing(citus_sql.connect({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
 
 
 def _free_bytes(path):

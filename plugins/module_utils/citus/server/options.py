@@ -1,9 +1,12 @@
 """What a module takes of the server of a Citus node."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
 CONF = {**files.OPTIONS, "content": {"type": "str"}, "absent": {"type": "bool", "default": False}}
 NODE = {
+    **CONFIRM_OPTION,
+    "host": {"type": "str", "required": True},
     "version": {"type": "str", "required": True},
     "cluster": {"type": "str", "required": True},
     "data_dir": {"type": "path", "required": True},

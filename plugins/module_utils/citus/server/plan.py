@@ -19,8 +19,16 @@ def plan(want: Want, have: Have) -> list[Step]:
     running = have["running"]
     if running and running["standby"]:
         raise Refused(
-            f"[CITUS_SERVER_IS_STANDBY] the server of {want['cluster']} is a standby, which follows another server, "
+            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby of another server, "
             "and a node is a primary: promote it, or take the host out of the inventory"
+        )
+    configured = have["configured_data"]
+    if have["exists"] and configured and configured["path"] != have["data"]["path"]:
+        raise Refused(
+            f"[CITUS_DATA_DIR_CHANGED] citus_data_dir is {want['data_dir']}, but {want['host']} uses "
+            f"{configured['path']}, and Cistern does not move data. Restore the previous value, or stop the server, "
+            f"move the directory and run: pg_conftool {want['version']} {want['cluster']} set data_directory "
+            f"{want['data_dir']}"
         )
     steps: list[Step] = [] if have["exists"] else [{"do": "create cluster"}]
     if have["tls"]["why"]:

@@ -28,7 +28,7 @@ def meaning(want: Want, names) -> dict[str, str]:
 
 
 def _query(command, name):
-    done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/")
+    done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
     if done.returncode:
         raise Unusable(f"[CITUS_CONFIG_REJECTED] {_reason(done.stderr)}")
     return done.stdout.strip()

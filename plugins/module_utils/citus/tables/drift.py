@@ -22,7 +22,7 @@ def observe(connection) -> Have:
 def drift(params):
     """Return {differs, notes}; what cannot be planned now is reported by phase `change`."""
     try:
-        with contextlib.closing(citus_sql.connect(params)) as connection:
+        with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection)
         return {"differs": bool(plan(params["tables"], have)), "notes": notes(params["tables"], have)}
     except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Refused, OSError, RuntimeError):

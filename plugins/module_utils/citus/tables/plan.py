@@ -11,10 +11,15 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import nearest
 
 # What Citus itself takes in colocate_with; anything else is the name of a table, or one for tables that lie together.
 DEFAULT, ALONE = "default", "none"
+COPIES_ROWS = Hazard(
+    Effect.BLOCKS_WRITES, safeguard="Writes to the table wait for one transaction, which keeps the original rows."
+)
+STEP_HAZARDS = {"reference": COPIES_ROWS, "distribute": COPIES_ROWS}
 
 
 def plan(want: Want, have: Have) -> list[Step]:

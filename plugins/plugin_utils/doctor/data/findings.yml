@@ -167,6 +167,9 @@ __doctor_findings:
   citus-restart-pending: {severity: warning, part: Database, means: an upgrade waits for a restart}
   citus-security-offered: {severity: warning, part: Database, means: there is a security update of PostgreSQL}
   citus-upgrade-offered: {severity: note, part: Database, means: there is a newer package of PostgreSQL or Citus}
+  citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
+  citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
+  citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
   citus-not-listening: {severity: critical, part: Database, means: it does not listen where clients connect}
   certificate-missing: {severity: critical, part: Database, means: a node has no certificate}
   certificate-ended: {severity: critical, part: Database, means: a certificate of a node has ended}

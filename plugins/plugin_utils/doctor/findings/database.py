@@ -1,5 +1,7 @@
 """What is wrong with the database behind the cache: what the .env reaches, and when certificates end. Pure."""
 
+from ansible_collections.cistern.core.plugins.module_utils.citus import membership
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import seconds_text, word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access
 
@@ -13,6 +15,7 @@ def judge(case):
             yield from _reached(case, host, state["database"])
     for host, want, state in case.having("citus"):
         yield from _upgrades(case, host, want, state)
+    yield from _check_data(case)
     for part in ("citus", "redis"):
         # that of the CA is made by the operator, or lasts ten years
         fix = case.play(part, f"--tags {part}_configure")
@@ -20,6 +23,30 @@ def judge(case):
             now = case.reported(host, "machine")["clock"]["now"]
             for path, certificate in state.get("certificates", {}).items():
                 yield from _certificate(case, host, path, certificate, now, fix)
+
+
+def _check_data(case):
+    """Yield findings for lost data. No remedy confirms a loss or starts a restore, because both need a decision."""
+    nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
+    states = {node["host"]: case.reported(node["host"], "citus") or {} for node in nodes}
+    members = [
+        membership.Member(node["host"], f"{node['address']} {node['port']}", states[node["host"]]["metadata"])
+        for node in nodes
+        if states[node["host"]].get("metadata")
+    ]
+    has_coordinator = members and members[0].host == nodes[0]["host"]
+    damage = membership.find_damage(members[0], members[1:]) if has_coordinator else {}
+    preview = case.play("citus", "--check")
+    for host, state in states.items():
+        if risk := damage.get(host):
+            is_lost = risk.target or code_of(risk.loss) == "CITUS_SHARDS_MISSING"
+            name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
+            list_points = case.play("citus_restore", f"-e citus_restore={word(case.want['cluster']['database'])}")
+            fix = list_points if is_lost and state["data"]["is_initialized"] else preview
+            yield case.found(name, host, text_of(risk.loss), {"recovery": risk.alternative}, fix)
+        elif state.get("data") and not state["data"]["is_initialized"] and state["unit"]["load"] != "not-found":
+            text = f"The data directory {state['data']['path']} is missing, empty or incomplete."
+            yield case.found("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)
 
 
 def _upgrades(case, host, want, state):

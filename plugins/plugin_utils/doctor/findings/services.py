@@ -27,7 +27,8 @@ def _unit(case, part, host, want, state):
         "result": unit.get("result") if unit.get("result") != "success" else "",
         "last lines": log,
     }
-    fix = case.play(PLAYS[part], limit=host)
+    # An empty Citus node is provisioned only together with the nodes that know whether it should hold data.
+    fix = case.play(PLAYS[part], limit="" if part == "citus" else host)
     running = unit["active"] in ("active", "reloading")
     name = NAMES[part]
     if unit["load"] == "not-found":

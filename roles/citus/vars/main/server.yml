@@ -48,6 +48,8 @@ __citus_server_files: "{{ __citus_files + __citus_backup_server_files }}"
 
 # -- what the module citus_server is told of the node, in each of its phases
 __citus_server_args:
+  host: "{{ inventory_hostname }}"
+  confirm: "{{ cistern_confirm | default([]) }}"
   version: "{{ postgresql_version }}"
   cluster: "{{ citus_cluster }}"
   data_dir: "{{ citus_data_dir }}"

@@ -63,6 +63,17 @@ groups:
           summary: The slot {{ $labels.slot_name }} on {{ $labels.instance }} keeps {{ $value | humanize1024 }}B of WAL.
           description: Who should read it is slow or gone. The disk fills until PostgreSQL stops.
           runbook_url: docs/alerts/PostgresqlSlotKeepsWal.md
+      - alert: CitusShardsMissing
+        # An exporter that is down on a running machine is no evidence of missing shards.
+        expr: >-
+          sum by (deployment) (citus_placement_shards{job="postgresql"}) - sum by (deployment) (citus_local_shards{job="postgresql"}) > 0
+          unless on (deployment) (up{job="postgresql"} == 0 and on (instance) up{job="node"} == 1)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.deployment }} has {{ $value }} missing or unavailable shards.'
+          description: Queries that need these shards fail. If a node has lost its data, restore the cluster from a backup.
+          runbook_url: docs/alerts/CitusShardsMissing.md
       - alert: CitusNodeInactive
         expr: min by (deployment, node) (citus_node_active{job="postgresql"}) == 0
         for: 1m

@@ -17,6 +17,23 @@ CREATE FUNCTION citus_internal.metadata(target_group int) RETURNS jsonb LANGUAGE
             FROM pg_dist_partition p JOIN pg_class c ON c.oid = p.logicalrelid))
 $$;
 
+-- Keep one empty table for each placement on this node, so that checks for missing shards work.
+CREATE FUNCTION citus_internal.place_shards() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+DECLARE
+    command text;
+BEGIN
+    FOR command IN
+        SELECT CASE WHEN present IS NULL THEN format('CREATE TABLE citus_internal.%I ()', wanted)
+                    ELSE format('DROP TABLE citus_internal.%I', present) END
+        FROM (SELECT 'shard_' || shardid AS wanted FROM pg_dist_placement JOIN pg_dist_local_group USING (groupid)) w
+        FULL JOIN (SELECT relname::text AS present FROM pg_class
+                   WHERE relnamespace = 'citus_internal'::regnamespace AND relname ~ '^shard_[0-9]+$') p ON wanted = present
+        WHERE wanted IS NULL OR present IS NULL
+    LOOP
+        EXECUTE command;
+    END LOOP;
+END $$;
+
 -- Take over what the coordinator knows: the rows, and an empty table for each one there that this node has not.
 CREATE FUNCTION citus_internal.accept_metadata(told jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
@@ -58,6 +75,7 @@ BEGIN
     SELECT (names ->> (s ->> 'logicalrelid'))::regclass, (s ->> 'shardid')::bigint, (s ->> 'shardstorage')::"char",
         s ->> 'shardminvalue', s ->> 'shardmaxvalue'
     FROM jsonb_array_elements(told -> 'shards') s;
+    PERFORM citus_internal.place_shards();
 END $$;
 
 CREATE FUNCTION citus_internal.sync_node(target pg_dist_node) RETURNS void LANGUAGE sql
@@ -88,6 +106,7 @@ END $$;
 CREATE FUNCTION citus_internal.sync() RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
     PERFORM citus_internal.check_synced();
+    PERFORM citus_internal.place_shards();
     PERFORM citus_internal.sync_node(n) FROM citus_internal.other_nodes() n;
 END $$;
 

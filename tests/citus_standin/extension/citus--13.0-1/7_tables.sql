@@ -285,6 +285,6 @@ BEGIN
 END $$;
 CREATE EVENT TRIGGER citus_cascade_to_partition ON sql_drop EXECUTE FUNCTION citus_internal.on_drop();
 
--- No shard is a table of its own here.
+-- The empty shard tables are in citus_internal, which callers skip.
 CREATE FUNCTION pg_catalog.relation_is_a_known_shard(regclass) RETURNS boolean LANGUAGE sql STABLE STRICT
 AS 'SELECT false';

@@ -19,6 +19,13 @@ citus_placement:
   metrics:
     - node: {usage: LABEL, description: Address of the node}
     - shards: {usage: GAUGE, description: Shards that lie on the node}
+citus_local:
+  # Citus hides shard tables in pg_class, but not their row types.
+  query: >-
+    SELECT count(*) AS shards FROM pg_dist_shard
+    WHERE shardid::text IN (SELECT substring(typname::text, '_([0-9]+)$') FROM pg_type WHERE typtype = 'c')
+  metrics:
+    - shards: {usage: GAUGE, description: Shard tables that exist on this node}
 citus_archive:
   # greatest() passes over the age of no file
   query: >-

@@ -18,7 +18,7 @@ fires:
   finding:
     message: [PostgreSQL]
     evidence: [postgresql@17-citus.service]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --limit db1
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml
 quiet:
   have:
     db1:

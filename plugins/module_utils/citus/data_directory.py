@@ -1,0 +1,33 @@
+"""Inspect a PostgreSQL data directory, whether its server is running or stopped. Read-only."""
+
+import os
+import typing
+
+# Objects created after initdb have at least this OID (FirstNormalObjectId in PostgreSQL's access/transam.h).
+FIRST_USER_OID = 16384
+
+
+class DataDirectory(typing.TypedDict):
+    # With symbolic links resolved.
+    path: str
+    has_files: bool
+    is_initialized: bool
+    # Whether a database or tablespace was created after initdb.
+    has_databases: bool
+
+
+def observe(path) -> DataDirectory:
+    oids = [int(name) for name in [*_list(f"{path}/base"), *_list(f"{path}/pg_tblspc")] if name.isdigit()]
+    return {
+        "path": os.path.realpath(path),
+        "has_files": bool(_list(path)),
+        "is_initialized": bool(oids) and "PG_VERSION" in _list(path) and "pg_control" in _list(f"{path}/global"),
+        "has_databases": any(oid >= FIRST_USER_OID for oid in oids),
+    }
+
+
+def _list(path):
+    try:
+        return os.listdir(path)
+    except (FileNotFoundError, NotADirectoryError):
+        return []

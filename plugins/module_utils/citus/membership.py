@@ -1,0 +1,140 @@
+"""Identify Citus nodes by the metadata and shard tables that they hold, instead of by their addresses.
+
+Validation, the planners, the health check and the doctor all use find_damage(), so they agree.
+"""
+
+from __future__ import annotations
+
+import typing
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Metadata
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+
+# Returns a node's Metadata from its catalogs. Citus hides shard tables in pg_class, but not their row types.
+METADATA_QUERY = """SELECT pg_catalog.json_build_object(
+    'group', own.groupid,
+    'nodes', (SELECT coalesce(pg_catalog.json_agg(n.*), '[]') FROM (
+        SELECT nodename AS address, nodeport AS port, groupid AS group, nodeid AS id,
+            isactive AND metadatasynced AS synced
+        FROM pg_catalog.pg_dist_node WHERE noderole::pg_catalog.text OPERATOR(pg_catalog.=) 'primary') n),
+    'placements', (SELECT coalesce(pg_catalog.json_object_agg(groupid, ids), '{}') FROM (
+        SELECT groupid, pg_catalog.string_agg(shardid::pg_catalog.text, ' ') AS ids FROM pg_catalog.pg_dist_placement
+        WHERE own.groupid OPERATOR(pg_catalog.=) 0 GROUP BY 1) p),
+    'sole_copies', (SELECT coalesce(pg_catalog.json_object_agg(groupid, shards), '{}') FROM (
+        SELECT groupid, pg_catalog.count(*) AS shards FROM (
+            SELECT pg_catalog.min(groupid) AS groupid FROM pg_catalog.pg_dist_placement
+            GROUP BY shardid HAVING pg_catalog.count(*) OPERATOR(pg_catalog.=) 1) s GROUP BY 1) g),
+    'shard_tables', (
+        SELECT coalesce(pg_catalog.string_agg(pg_catalog.substring(typname::pg_catalog.text, '_([0-9]+)$'), ' '), '')
+        FROM pg_catalog.pg_type WHERE typtype OPERATOR(pg_catalog.=) 'c')
+) FROM pg_catalog.pg_dist_local_group own"""
+# A node without a database cluster, the database or the extension.
+EMPTY: Metadata = {"group": 0, "nodes": [], "placements": {}, "sole_copies": {}, "shard_tables": ""}
+RESTORE = (
+    "Restore the cluster to a restore point from before the loss with playbooks/citus_restore.yml. "
+    "docs/citus-recovery.md has the steps, with and without a backup."
+)
+REBUILD = (
+    "If the data still exists, mount its volume or correct the inventory. Otherwise, run playbooks/citus.yml with "
+    "confirmation to prepare an empty node, then restore the cluster with playbooks/citus_restore.yml. "
+    "docs/citus-recovery.md has the steps, with and without a backup."
+)
+
+
+class Member(typing.NamedTuple):
+    host: str
+    endpoint: str
+    metadata: Metadata
+
+
+def is_empty(metadata: Metadata) -> bool:
+    """Whether a node has never been part of a cluster."""
+    return metadata["group"] == 0 and not metadata["nodes"]
+
+
+def count_sole_copies(metadata: Metadata, group) -> int:
+    """Return the number of shards whose only placement is in a node group."""
+    return metadata["sole_copies"].get(str(group), 0)
+
+
+def find_damage(coordinator: Member, workers: list[Member]) -> dict[str, Risk]:
+    """Return {host: risk} for nodes that lack their data or hold another node's. Only an empty node has a target."""
+    if coordinator.metadata["group"] != 0:
+        return {coordinator.host: _describe_mismatch(coordinator, 0)}
+    joined = [worker.host for worker in workers if not is_empty(worker.metadata)]
+    if is_empty(coordinator.metadata) and joined:
+        loss = (
+            f"[CITUS_COORDINATOR_DATA_LOST] The coordinator {coordinator.host} has no cluster metadata, but there is "
+            f"an existing cluster on {', '.join(joined)}. An empty coordinator would erase its shard map."
+        )
+        return {coordinator.host: Risk(loss, REBUILD, coordinator.host)}
+    found = {coordinator.host: _check_shards(coordinator, coordinator.metadata)}
+    found.update({worker.host: _check_worker(worker, coordinator.metadata) for worker in workers})
+    return {host: risk for host, risk in found.items() if risk}
+
+
+def _index_nodes(metadata: Metadata) -> dict[str, dict]:
+    return {f"{node['address']} {node['port']}": node for node in metadata["nodes"]}
+
+
+def _find_endpoint(metadata: Metadata, group) -> str | None:
+    return next((endpoint for endpoint, node in _index_nodes(metadata).items() if node["group"] == group), None)
+
+
+def _check_worker(worker: Member, cluster: Metadata) -> Risk | None:
+    entry = _index_nodes(cluster).get(worker.endpoint)
+    if is_empty(worker.metadata):
+        lost = count_sole_copies(cluster, entry["group"]) if entry else 0
+        loss = f"[CITUS_NODE_DATA_LOST] {worker.host} is empty, but should hold the only copy of {lost} shards."
+        return Risk(loss, REBUILD, worker.host) if lost else None
+    if entry and entry["group"] != worker.metadata["group"]:
+        return _describe_mismatch(worker, entry["group"])
+    # Group and shard IDs repeat across clusters. An unsynced worker may still list the coordinator's previous address.
+    if _find_endpoint(worker.metadata, 0) != _find_endpoint(cluster, 0) and (not entry or entry["synced"]):
+        return _describe_foreign(worker)
+    return _check_shards(worker, cluster) if entry else _check_unregistered(worker, cluster)
+
+
+def _check_unregistered(worker: Member, cluster: Metadata) -> Risk | None:
+    group = worker.metadata["group"]
+    registered = _find_endpoint(cluster, group)
+    if registered and group != 0:
+        address, port = worker.endpoint.split()
+        return Risk(
+            f"[CITUS_NODE_ADDRESS_CHANGED] {worker.host} ({worker.endpoint}) holds the data of the node registered "
+            f"at {registered}. Adding it as a new node would detach its shards.",
+            "Correct citus_address and citus_port or, if the node has moved, run "
+            f"SELECT citus_update_node({_index_nodes(cluster)[registered]['id']}, '{address}', {port}) "
+            "on the coordinator first.",
+        )
+    # A worker that was drained and removed keeps its metadata, and may join again.
+    return _describe_foreign(worker) if group == 0 or count_sole_copies(worker.metadata, group) else None
+
+
+def _check_shards(member: Member, cluster: Metadata) -> Risk | None:
+    expected = cluster["placements"].get(str(member.metadata["group"]), "").split()
+    missing = sorted(set(expected) - set(member.metadata["shard_tables"].split()), key=int)
+    if not missing:
+        return None
+    return Risk(
+        f"[CITUS_SHARDS_MISSING] {member.host} lacks {len(missing)} of its {len(expected)} shards, including "
+        f"{', '.join(missing[:5])}. Queries that need them fail.",
+        RESTORE,
+    )
+
+
+def _describe_mismatch(member: Member, group) -> Risk:
+    return Risk(
+        f"[CITUS_NODE_IDENTITY_MISMATCH] {member.host} ({member.endpoint}) holds the data of node group "
+        f"{member.metadata['group']} instead of group {group}.",
+        "Check for swapped addresses, inventory groups or data volumes; see docs/citus-recovery.md.",
+    )
+
+
+def _describe_foreign(worker: Member) -> Risk:
+    return Risk(
+        f"[CITUS_NODE_FOREIGN] {worker.host} belongs to a cluster that does not match this coordinator's metadata. "
+        f"It holds {count_sole_copies(worker.metadata, worker.metadata['group'])} shards for a coordinator at "
+        f"{_find_endpoint(worker.metadata, 0)}.",
+        "Correct the inventory, or delete the worker's data if it is obsolete; see docs/citus-recovery.md.",
+    )

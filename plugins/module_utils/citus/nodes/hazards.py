@@ -1,0 +1,32 @@
+"""Risks of the steps that change a cluster's nodes. Pure."""
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import names, plan
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
+
+
+def _assess(_step: Step, want: Want, have: Have):
+    return find_damage(have["metadata"], names(want))
+
+
+# The coordinator overwrites the workers' metadata, which may be the last copy.
+CHANGES_METADATA = Hazard(Effect.DESTROYS_DATA, _assess)
+STEP_HAZARDS = {
+    "coordinator": CHANGES_METADATA,
+    "add": CHANGES_METADATA,
+    "activate": CHANGES_METADATA,
+    "take_shards": CHANGES_METADATA,
+    "drain": CHANGES_METADATA,
+    "remove": CHANGES_METADATA,
+    "forget": CHANGES_METADATA,
+    "move": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess),
+    "sync": HARMLESS,
+    "wait": HARMLESS,
+}
+
+
+def guarded_plan(want: Want, have: Have) -> list[Step]:
+    steps = plan(want, have)
+    guard(steps, STEP_HAZARDS, want, have)
+    return steps

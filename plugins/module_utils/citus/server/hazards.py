@@ -1,0 +1,77 @@
+"""Risks of the steps that change a node's PostgreSQL server. Pure."""
+
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.membership import REBUILD
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+
+# PostgreSQL accepts any unambiguous prefix of a Boolean value.
+ON, OFF = "on|t.*|y.*|1", "off?|f.*|no?|0"
+DURABILITY, WRITES = "[CITUS_SETTING_REDUCES_DURABILITY]", "[CITUS_SETTING_BLOCKS_WRITES]"
+# {setting: (pattern of unsafe values, code, consequence)}. All of these settings have safe defaults.
+UNSAFE_SETTINGS = {
+    "fsync": (OFF, DURABILITY, "a power failure can corrupt the whole database"),
+    "full_page_writes": (OFF, DURABILITY, "a power failure can corrupt pages"),
+    "synchronous_commit": (OFF, DURABILITY, "a crash loses the most recently committed transactions"),
+    "data_sync_retry": (ON, DURABILITY, "a failed disk write can go unnoticed"),
+    "zero_damaged_pages": (ON, DURABILITY, "all rows on a damaged page are discarded"),
+    "ignore_checksum_failure": (ON, DURABILITY, "corruption can spread"),
+    "ignore_invalid_pages": (ON, DURABILITY, "crash recovery can skip changes"),
+    "citus.recover_2pc_interval": ("-1.*", DURABILITY, "a crash leaves distributed transactions partly committed"),
+    "synchronous_standby_names": (".+", WRITES, "every commit waits for a standby, and Cistern provisions none"),
+    "default_transaction_read_only": (ON, WRITES, "writes fail"),
+    "citus.use_secondary_nodes": ("always", WRITES, "writes to distributed tables fail"),
+    "citus.max_client_connections": ("0", WRITES, "only superusers can connect"),
+}
+
+
+def _find_unsafe_settings(text) -> dict[str, str]:
+    values = dict(re.findall(r"^(\S+) = '?(.*?)'?$", (text or "").lower(), re.MULTILINE))
+    return {name: values[name] for name, rule in UNSAFE_SETTINGS.items() if re.fullmatch(rule[0], values.get(name, ""))}
+
+
+def _assess_write(step: Step, want: Want, have: Have):
+    if step["path"] != want["conf"]["path"] or not (have["exists"] and have["data"]["has_databases"]):
+        return
+    current, database = have["files"].get(step["path"]), want["database"]["name"]
+    accepted = _find_unsafe_settings(current["text"] if current else "")
+    for name, value in _find_unsafe_settings(want["conf"]["content"]).items():
+        if name not in accepted:
+            _pattern, code, consequence = UNSAFE_SETTINGS[name]
+            yield Risk(
+                f"{code} With {name} = {value} on the existing database {database}, {consequence}.",
+                "Remove the setting from the inventory.",
+                database,
+            )
+
+
+def _assess_creation(_step: Step, want: Want, have: Have):
+    if have["configured_data"]:
+        yield Risk(
+            f"[CITUS_DATA_DIR_MISSING] The data directory {have['configured_data']['path']} of {want['host']} "
+            "is missing, empty or incomplete.",
+            REBUILD,
+            want["host"],
+        )
+    elif have["data"]["has_files"]:
+        yield Risk(
+            f"[CITUS_DATA_DIR_NOT_EMPTY] {want['data_dir']} on {want['host']} contains files, but the database cluster "
+            f"{want['version']}/{want['cluster']} is not configured. An empty cluster would take their place.",
+            "Set another citus_data_dir, or reattach the data as described in docs/citus-recovery.md.",
+            want["host"],
+        )
+
+
+STEP_HAZARDS = {
+    "create cluster": Hazard(Effect.DESTROYS_DATA, _assess_creation),
+    "write": Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES, _assess_write),
+    "remove": HARMLESS,
+    "certificate": HARMLESS,
+    "start": HARMLESS,
+    "reload": Hazard(Effect.BLOCKS_WRITES, safeguard="A configuration that rejects new sessions is rolled back."),
+    "restart": Hazard(
+        Effect.BLOCKS_WRITES, safeguard="Nodes restart one at a time; a configuration that fails is rolled back."
+    ),
+    "report": HARMLESS,
+}

@@ -1,0 +1,80 @@
+"""Compare the data of all Citus nodes before any of them changes. Pure.
+
+A reinstalled machine looks like a new one. Only the other nodes' metadata shows that it should hold data.
+"""
+
+from ansible_collections.cistern.core.plugins.module_utils.citus import membership
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk, guard
+
+
+def check(nodes, observed, operation, confirm):
+    """Return (errors, the hosts that were confirmed as lost and need a restore).
+
+    `nodes` are {host, address, port, state}, with the coordinator first. `observed` maps hosts to results of the
+    observe module. `operation` is a key of STEP_HAZARDS, and `confirm` lists the confirmed targets.
+    """
+    if nodes[0]["state"] == "absent":  # The whole cluster is being removed.
+        return [], []
+    reports = {host: result["node"] for host, result in observed.items() if result.get("node")}
+    present = [node["host"] for node in nodes if node["state"] == "present"]
+    errors = [text for host in present for text in reports.get(host, {}).get("refused", [])]
+    coordinator, lost = nodes[0]["host"], []
+    try:
+        confirmed = guard([{"do": operation}], STEP_HAZARDS, {"nodes": nodes, "confirm": confirm}, reports)
+        lost = [risk.target for risk in confirmed]
+    except LosesData as refusal:
+        errors += refusal.args
+    if reports.get(coordinator, {}).get("replaces_data"):
+        lost.append(coordinator)
+    if not errors and not lost:
+        errors = observed.get(coordinator, {}).get("cluster", {}).get("refused", [])
+    return list(dict.fromkeys(errors)), list(dict.fromkeys(lost))
+
+
+def _find_risks(nodes, reports):
+    members = {
+        node["host"]: membership.Member(node["host"], endpoint_of(node), reports[node["host"]]["metadata"])
+        for node in nodes
+        if reports.get(node["host"], {}).get("metadata")
+    }
+    coordinator, *workers = [node["host"] for node in nodes]
+    present = [node["host"] for node in nodes if node["state"] == "present"]
+    empty = [host for host in present if host in members and membership.is_empty(members[host].metadata)]
+    if coordinator not in members:
+        return [_describe_unknown(host, [coordinator]) for host in empty]
+    damage = membership.find_damage(members[coordinator], [members[host] for host in workers if host in members])
+    unknown = [host for host in workers if host not in members and (host in present or host in reports)]
+    if coordinator in empty and unknown and not damage:
+        return [_describe_unknown(coordinator, unknown)]
+    return list(damage.values())
+
+
+def _describe_unknown(host, peers):
+    names = ", ".join(peers)
+    return Risk(
+        f"[CITUS_MEMBERSHIP_UNKNOWN] {host} is empty. Without the metadata on {names}, a new node cannot be "
+        "distinguished from one that lost its data.",
+        f"Start PostgreSQL on {names}, and do not exclude it with --limit. Confirm only to prepare {host} for a "
+        "restore; see docs/citus-recovery.md.",
+        host,
+    )
+
+
+def _assess_converge(_step, want, reports):
+    """A missing shard fails the health check, but does not prevent changes to settings, certificates or passwords."""
+    return [risk for risk in _find_risks(want["nodes"], reports) if code_of(risk.loss) != "CITUS_SHARDS_MISSING"]
+
+
+def _assess_maintenance(_step, want, reports):
+    """Recovery comes first, because a restore needs the nodes and versions that the backup was taken with."""
+    return [risk._replace(target=None) for risk in _find_risks(want["nodes"], reports)]
+
+
+STEP_HAZARDS = {
+    "converge": Hazard(Effect.DESTROYS_DATA, _assess_converge),
+    # A removal, an upgrade or a password rotation.
+    "maintenance": Hazard(Effect.DESTROYS_DATA, _assess_maintenance),
+}

@@ -1,0 +1,18 @@
+---
+# A node was confirmed as lost and is now empty. It needs the restore programs, and must not join the cluster.
+
+- name: Recovery | Install the backup programs
+  cistern.core.systemd_units:
+    service: __citus_backup_units_args
+  register: __citus_restore_prepared
+  # The repository rejects an empty node that has the name of the lost one.
+  failed_when: __citus_restore_prepared is failed and '[BACKUP_STANZA_MISMATCH]' not in __citus_restore_prepared.msg
+  when: __citus_is_backed_up
+
+- name: Recovery | Stop until the cluster is restored
+  ansible.builtin.fail:
+    msg: >-
+      [CITUS_RESTORE_REQUIRED] The data of {{ __citus_validated.lost | join(', ') }} must now be restored. Without a backup, see
+      docs/citus-recovery.md. Otherwise, return all nodes to the last restore point with:
+      playbooks/citus_restore.yml -e citus_restore={{ citus_database }} -e citus_restore_to=latest
+  run_once: true

@@ -1,0 +1,50 @@
+"""Lost data and nodes with the wrong identity, as the modules on the coordinator see them."""
+
+from local_citus import APPLICATION, DATABASE
+from local_host import ModuleFailed
+from messages import Message, raises
+
+
+def erase(node):
+    node.sql(f"DROP DATABASE {DATABASE} WITH (FORCE)", database="postgres")
+    node.sql(f"CREATE DATABASE {DATABASE} TEMPLATE postgres OWNER {APPLICATION}", database="postgres")
+    node.sql("CREATE EXTENSION citus")
+
+
+def assert_reported_and_refused(cluster, worker, *problem):
+    assert cluster.run("citus_node")["health"] == [Message(*problem)]
+    for module, options in (("citus_node", {"absent": worker}), ("citus_rebalance", {})):
+        with raises(ModuleFailed, *problem):
+            cluster.run(module, **options)
+
+
+def test_detects_dropped_shard_then_empty_worker(cluster):
+    worker = cluster.workers[0]
+    assert cluster.run("citus_node")["health"] == []
+    shard = worker.value("SELECT max(shardid) FROM pg_dist_placement JOIN pg_dist_local_group USING (groupid)")
+    table = worker.value(f"SELECT typrelid::regclass::text FROM pg_type WHERE typname ~ '^[a-z].*_{shard}$'")
+    worker.sql(f"SET citus.enable_manual_changes_to_shards = on; DROP TABLE {table} CASCADE")
+    assert_reported_and_refused(cluster, worker, "CITUS_SHARDS_MISSING", worker.name, shard, "citus_restore.yml")
+    erase(worker)
+    assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "citus_restore.yml")
+
+
+def test_empty_coordinator_keeps_shard_map_of_workers(cluster):
+    erase(cluster.coordinator)
+    for check in (True, False):
+        with raises(ModuleFailed, "CITUS_COORDINATOR_DATA_LOST", "worker1", "worker2"):
+            cluster.run("citus_node", check)
+    cluster.sql("SELECT citus_set_coordinator_host(%s, %s)", cluster.coordinator.endpoint)
+    with raises(ModuleFailed, "CITUS_NODE_FOREIGN", "worker1", 10):
+        cluster.run("citus_node")
+    assert [worker.value("SELECT count(*) FROM pg_dist_shard") for worker in cluster.workers] == [21, 21]
+
+
+def test_worker_without_shards_rejoins_after_removal_or_loss(cluster):
+    worker = cluster.start_worker()
+    cluster.run("citus_node")
+    cluster.run("citus_node", absent=worker)
+    assert cluster.run("citus_node")["steps"] == [Message("CITUS_NODE_ADD", worker.name)]
+    erase(worker)
+    assert cluster.run("citus_node")["health"] == []
+    assert worker.value("SELECT count(*) FROM pg_dist_shard") == 21

@@ -1,0 +1,18 @@
+fires:
+  want:
+    cluster: {database: chat}
+  have:
+    db1:
+      citus:
+        data: {is_initialized: false}
+  findings:
+    - db1 citus-data-missing
+  finding:
+    message: [/var/lib/postgresql/17/citus]
+    evidence: [docs/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+quiet:
+  have:
+    db1:
+      citus:
+        data: {is_initialized: true}

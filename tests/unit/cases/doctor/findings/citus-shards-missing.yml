@@ -1,0 +1,18 @@
+fires:
+  want:
+    cluster: {database: chat}
+  have:
+    db1:
+      citus:
+        metadata: {shard_tables: '102008'}
+  findings:
+    - db1 citus-shards-missing
+  finding:
+    message: [db1, 1, 2, 102009]
+    evidence: [docs/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging playbooks/citus_restore.yml -e citus_restore=chat
+quiet:
+  have:
+    db1:
+      citus:
+        metadata: {shard_tables: 102009 102008 102010}
