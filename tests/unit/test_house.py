@@ -25,7 +25,7 @@ MORE = {
     "plugin_utils/cache": {"redis", "app_env"},  # a time to live is named by a variable of the .env
     "plugin_utils/app_env": {"redis"},  # how a client finds a server goes by the mode of its deployment
     "plugin_utils/firewall": {"redis", "citus"},
-    "plugin_utils/doctor": {"redis", "app_env"},  # what an application's .env has to be
+    "plugin_utils/doctor": {"redis", "citus", "app_env"},  # what an application's .env has to be
 }
 
 

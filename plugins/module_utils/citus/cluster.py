@@ -112,7 +112,7 @@ def _collect_once(connection, known, answered) -> dict[str, Metadata]:
     with_citus = [endpoint for endpoint in found if answered[endpoint]["extension"]]
     for endpoint, (success, result) in _query_nodes(connection, with_citus, membership.METADATA_QUERY).items():
         if not success:
-            raise Failed(f"[CITUS_METADATA_UNREADABLE] Cannot read the metadata of {endpoint}: {result}")
+            raise Failed(f"[CITUS_NODE_UNREACHABLE] Cannot read the metadata of {endpoint}: {result}")
         found[endpoint] = json.loads(result)
     if local["group"] == 0 or coordinator in found:
         found[COORDINATOR] = found.pop(coordinator, local)

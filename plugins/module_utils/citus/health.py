@@ -5,14 +5,14 @@ import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_damage
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 
 
 def health(have: Cluster, hosts) -> list[str]:
     """Return what is not whole, as sentences; `hosts` are {endpoint: inventory host}. Pure."""
-    found = [str(risk) for risk in find_damage(have["metadata"], hosts)]
+    found = [str(risk) for risk in citus_cluster.find_damage(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
@@ -32,12 +32,15 @@ def find_problems(params) -> list[str]:
     """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
     hosts = {citus_cluster.endpoint_of(node): node["host"] for node in params["nodes"]}
     try:
-        with contextlib.closing(citus_sql.connect(params)) as connection:
+        with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             nodes = citus_cluster.nodes(connection)
-            have = {"nodes": nodes, "answers": citus_cluster.answers(connection, nodes)}
+            answers = citus_cluster.answers(connection, nodes)
+            metadata = citus_cluster.collect_metadata(connection, nodes, answers)
+    except Failed as error:
+        return [str(error)]
     except (citus_sql.Absent, citus_sql.Error) as error:
         return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {text_of(citus_sql.sentence(error))}"]
-    return health(typing.cast("Cluster", have), hosts)
+    return health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
 
 
 def refused(connection, hosts) -> list[str]:

@@ -142,7 +142,7 @@ def test_nodes_of_citus_that_do_not_serve():
         },
     }
     have["nodes"]["w4 5432"] = {**node, "synced": False}
-    assert citus_health.health(have, {"w2 5432": "two"}) == [
+    assert citus_health.health({**have, "metadata": {}}, {"w2 5432": "two"}) == [
         Message("CITUS_NODE_INACTIVE", "two"),
         Message("CITUS_NODE_UNREACHABLE", "w3 5432", "timeout"),
         Message("CITUS_METADATA_NOT_SYNCED", "w4 5432"),
