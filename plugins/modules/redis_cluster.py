@@ -2,13 +2,12 @@
 """Make a Redis Cluster what the inventory declares: its members, their replicas, who serves which slot."""
 
 import contextlib
-import fcntl
 import os
 import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
+from ansible_collections.cistern.core.plugins.module_utils.host import lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
@@ -146,14 +145,6 @@ class Course:
             self.result["notes"] += [f"{risk.loss} Confirmed. {risk.alternative}" for risk in confirmed]
         return steps
 
-    @contextlib.contextmanager
-    def alone(self):
-        """Let another run of this host wait, so that two of them do not move the same slots."""
-        self.running.parent.mkdir(exist_ok=True)
-        with open(f"{self.running}.lock", "w", encoding="ascii") as file:
-            fcntl.flock(file, fcntl.LOCK_EX)
-            yield
-
     def take(self) -> None:
         """Take steps until none is left, or until it is time to say how far the slots are."""
         total = self.options["total"]
@@ -248,7 +239,8 @@ def main():
         if module.params["stop"]:
             course.stop()
         else:
-            with contextlib.nullcontext() if module.check_mode else course.alone():
+            # The module of a killed run may still be moving slots.
+            with contextlib.nullcontext() if module.check_mode else lock.alone(course.running.name):
                 course.take()
     except Refused as error:
         nothing = "" if result["steps"] else "\nThe cluster topology was not changed."

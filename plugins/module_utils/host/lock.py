@@ -3,14 +3,26 @@
 import contextlib
 import fcntl
 import os
+import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import folders, systemd
+
+TIMEOUT_SECONDS = 600
 
 
 @contextlib.contextmanager
 def alone(what):
-    """Let others who do this wait, until the block ends."""
+    """Let others who do this wait, until the block ends. Raises TimeoutError."""
     folders.make(systemd.STAMPS)
     with open(os.path.join(systemd.STAMPS, f"{what}.lock"), "w", encoding="ascii") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while True:
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
+            if time.monotonic() > deadline:
+                raise TimeoutError(
+                    f"[HOST_LOCK_TIMEOUT] another process has held {file.name} for {TIMEOUT_SECONDS} s; see `lslocks`"
+                )
+            time.sleep(0.02)
         yield

@@ -1,5 +1,7 @@
 """The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import faults
 import instances
 import pytest
@@ -111,8 +113,45 @@ def test_password_rotation_rejects_no_client(playbook, cluster, spare):
     assert playbook.run().changed == 0
 
 
+def test_primary_that_restarts_empty_does_not_wipe_its_replica(cluster):
+    data, primary = cluster.populate(600), cluster.primaries()[0]
+    replica = cluster.replica_of(primary)
+    # Restart at once, before cluster-node-timeout expires.
+    commands = [
+        f"systemctl kill --signal=KILL {primary.unit}",
+        f"rm -f {primary.direct().config_get('dir')['dir']}/dump.rdb",
+        f"systemctl restart {primary.unit}",
+    ]
+    faults.inside(primary, " && ".join(commands))
+    cluster.wait_until_healthy()
+    assert replica in cluster.primaries()
+    cluster.assert_data(data)
+
+
+def test_cluster_returns_unattended_with_its_newest_data_after_a_power_failure(cluster):
+    cluster.populate(300)
+    stale = cluster.primaries()[0]
+    cluster.call(stale, "SAVE")
+    with cluster.client() as client:
+        for number in range(60):
+            client.set(f"recent:{number}", number)
+    cluster.wait_for_replication()
+    data = cluster.dump()
+    for node in cluster.nodes:
+        if node is not stale:
+            cluster.call(node, "SAVE")
+    machines = {node.address: node for node in cluster.nodes}.values()
+    with ThreadPoolExecutor(len(machines)) as pool:
+        list(pool.map(faults.power_off, machines))
+        list(pool.map(faults.power_on, machines))
+    cluster.wait_until_healthy()
+    cluster.assert_data(data)
+
+
 def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
-    lost = cluster.primaries()[0]
+    # After earlier failovers, one machine may have most of the primaries.
+    addresses = [node.address for node in cluster.primaries()]
+    lost = min(cluster.primaries(), key=lambda node: addresses.count(node.address))
     survivors = [node for node in cluster.nodes if node.address != lost.address]
     with cluster.load() as load:
         load.wait_steady()
