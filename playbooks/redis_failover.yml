@@ -7,7 +7,7 @@
 #   ... --check                                  prints the steps and takes none
 #
 # In a cluster redis_failover_to is needed: that replica takes over from its own primary.
-# Variables: redis_failover, redis_failover_to, redis_failover_force. Page: docs/redis-failover.md.
+# Variables: redis_failover, redis_failover_to, cistern_confirm. Page: docs/redis-failover.md.
 # Tags: redis, redis_failover. The check runs with every tag.
 
 - name: Redis, a planned switchover

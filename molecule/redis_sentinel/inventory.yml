@@ -36,6 +36,7 @@ all:
           vars:
             redis_deployment: sessions
             redis_mode: sentinel
+            redis_sentinel_master_name: Sessions.Prod
             redis_instance: sessions
             redis_port: 6380
             redis_default_user: true

@@ -1,5 +1,7 @@
 """Validate what the inventory declares of monitoring, before a machine is touched."""
 
+import re
+
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -131,6 +133,10 @@ class ActionModule(InventoryCheck):
         settings = {redis_directives.canonical(key, schema): value for key, value in members[0].directives().items()}
         return {
             "name": name,
+            # Matches the labels "instance;master_name" of a monitor that is not named after its deployment.
+            "monitor_pattern": "|".join(
+                re.escape(f"{host};{deployment['monitor']}") for host in hosts if deployment["monitor"] != name
+            ),
             "replicas": len(members) - 1 if mode.replicated else 0,
             "nodes": len(members) if mode.has_slots else 0,
             "shard_replicas": deployment.get("replicas", 0),

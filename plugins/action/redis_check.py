@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -75,6 +76,9 @@ class ActionModule(InventoryCheck):
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
             in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
             errors, warnings = [*errors, *wrong, *in_part], [*warnings, *risks, *steps]
+            errors += rollout.find_obstacles(
+                staying["instances"], staying["deployments"], self._observed(), self.left_out()
+            )
         return (
             errors,
             warnings,
@@ -108,7 +112,15 @@ class ActionModule(InventoryCheck):
         found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
         applies = health.applies_changes(self.vars, ("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
+        found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
+        found["unreachable"] = [name for name in observed if not self._was_reached(name)]
         return {**found, "hosts": hosts, "verify": select_verifiers(deployments, observed, found, applies)}
+
+    def _was_reached(self, name):
+        """Whether the host has responded in this run, possibly in an earlier play of site.yml."""
+        variables = self.vars["hostvars"].raw_get(name)
+        results = [variables.get(register) for register in (self._register(), "__observed")]
+        return any(result and not result.get("unreachable") for result in results)
 
     def _applications(self):
         """Return {host: what it says of the deployment that it uses}."""

@@ -4,7 +4,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 
-KEYS = ("name", "mode", "initial", "nodes", "sentinels")
+KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
 
 
 class ActionModule(ActionBase):

@@ -13,4 +13,5 @@ class ActionModule(ActionBase):
         args = dict(self._task.args)
         variables = Variables(self._templar, task_vars)
         args.update(module_args.sentinel(self, variables, variables.expression(args.pop("sentinel"))))
+        args["failed_hosts"] = variables.expression("__redis_failed_hosts")
         return self._execute_module(module_args=args, task_vars=task_vars)

@@ -5,6 +5,7 @@ import os
 import signal
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     code_of,
     text_of,
@@ -12,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     with_default,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_shard
@@ -31,18 +32,22 @@ description:
   - Pauses writes at the primary, waits until every candidate has all of them, lets Sentinel fail over or, without
     Sentinel, changes the parts itself, makes the old primary a replica, and lets writes go on.
   - In a cluster, O(to) takes over from its own primary, by the servers' own coordinated failover.
+    If that primary does not respond, O(confirm) must name it, because its last writes are lost.
   - Nothing is touched unless every instance is in line. Where a step fails, what was changed is put back.
   - A run that was interrupted is finished by the next one.
   - Runs on one host, and reaches all instances and Sentinels over the network.
 author: Cistern (@cistern)
 version_added: 0.1.0
+extends_documentation_fragment:
+  - cistern.core.confirm
 options:
   deployment:
     description: The deployment.
     type: dict
     required: true
     suboptions:
-      name: {description: Its name; that of its primary for the Sentinels., type: str, required: true}
+      name: {description: Its name., type: str, required: true}
+      monitor: {description: The name under which Sentinels monitor it. Defaults to its name., type: str}
       mode:
         description: Who changes the parts.
         type: str
@@ -60,10 +65,6 @@ options:
         elements: dict
         default: []
   to: {description: The inventory host that becomes primary; the best where it is empty., type: str, default: ''}
-  force:
-    description: In a cluster, take over from a primary that does not answer. What it had not sent is lost.
-    type: bool
-    default: false
   password: {description: Password of the instances., type: str, required: true}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
 """
@@ -89,13 +90,14 @@ SPEC = {
         "options": {
             "name": {"type": "str", "required": True},
             "mode": {"type": "str", "choices": [*modes.LINKED], "required": True},
+            "monitor": {"type": "str"},
             "initial": {"type": "str"},
             "nodes": {"type": "list", "elements": "dict", "required": True},
             "sentinels": {"type": "list", "elements": "dict", "default": []},
         },
     },
     "to": {"type": "str", "default": ""},
-    "force": {"type": "bool", "default": False},
+    **safety.CONFIRM_OPTION,
     "password": {"type": "str", "required": True, "no_log": True},
     "sentinel_password": {"type": "str", "default": "", "no_log": True},
 }
@@ -134,19 +136,27 @@ def run(module):
 def run_shard(module):
     """Let a replica take over from its primary; the other shards have no part in it."""
     nodes = Nodes(module.params["deployment"]["nodes"], [module.params["password"]])
-    to, force = module.params["to"], module.params["force"]
+    to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)
     have = nodes.observe()
-    primary = redis_shard.primary_of(have, endpoint, nodes.hosts, force)
+    primary = redis_shard.primary_of(have, endpoint, nodes.hosts)
+    takeover = redis_shard.plan_takeover(have, endpoint, primary)
+    want = {"name": module.params["deployment"]["name"], "hosts": nodes.hosts, "confirm": module.params["confirm"]}
+    is_forced = bool(safety.guard(takeover, redis_shard.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
         try:
-            redis_shard.take_over(nodes, endpoint, primary, redis_shard.forced(have) if force else "")
+            redis_shard.take_over(nodes, endpoint, primary, takeover[0]["how"])
         except Failed as error:
             module.fail_json(msg=sentence(error), steps=steps)
-        if not force:
+        if not is_forced:
             redis_gate.wait(nodes)
     notes = redis_shard.crowded(have, module.params["deployment"]["nodes"], endpoint, primary) if primary else []
+    if is_forced:
+        notes.append(
+            "[CLUSTER_FAILOVER_FORCED] To recover the previous primary's last writes, copy its data directory before "
+            "it rejoins the cluster. It then becomes a replica and replaces its data."
+        )
     module.exit_json(changed=bool(steps), steps=steps, primary=to, notes=notes)
 
 
@@ -163,6 +173,8 @@ def main():
         signal.signal(number, stopped)
     try:
         (run_shard if modes.of_deployment(module.params["deployment"]).has_slots else run)(module)
+    except LosesData as error:
+        module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:
         module.fail_json(msg=sentence(with_context("No switchover, and nothing was changed", error)), steps=[])
     except (TimeoutError, *ERRORS) as error:

@@ -36,6 +36,12 @@ options:
   conf: {description: Its configuration file., type: path, required: true}
   files: {description: Other files that were made for it., type: list, elements: path, default: []}
   data: {description: Whether the data is deleted., type: bool, default: false}
+  monitors:
+    description: The monitors that may be lost with a Sentinel. Any other monitor prevents its removal.
+    type: list
+    elements: str
+    default: []
+  validate_only: {description: Only check whether the removal would be refused., type: bool, default: false}
   data_dir: {description: Folder of the data., type: path, default: ''}
   deployment:
     description: The deployment as it will be without the instance, and C(me), its endpoint. Empty where all of it goes.
@@ -61,6 +67,8 @@ SPEC = {
     "unit": {"type": "str", "required": True},
     "conf": {"type": "path", "required": True},
     "files": {"type": "list", "elements": "path", "default": []},
+    "monitors": {"type": "list", "elements": "str", "default": []},
+    "validate_only": {"type": "bool", "default": False},
     "data": {"type": "bool", "default": False},
     "data_dir": {"type": "path", "default": ""},
     "deployment": {"type": "dict", "default": {}},
@@ -80,6 +88,8 @@ def main():
             have["serves"] = []
         steps = plan(want, have)
         safety.guard(steps, STEP_HAZARDS, want, have)
+        if module.params["validate_only"]:
+            module.exit_json(changed=False, steps=[], notes=[])
         if steps and not module.check_mode:
             let_stop(want)
         alone: Want = {**want, "deployment": {}}

@@ -20,9 +20,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.descri
     notes,
     waiting,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import FAILURES, planned
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import (
+    FAILURES,
+    drift,
+    key_by_deployment,
+    planned,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, wanted
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PHASES, has_failed_member
 
 DOCUMENTATION = r"""
 module: redis_sentinel
@@ -55,12 +60,13 @@ options:
     default: {}
   me: {description: "Address and port at which the others reach this Sentinel.", type: str, default: ''}
   deployments:
-    description: What it watches; a monitor of anything else is removed.
+    description: The deployments to monitor. Other monitors are kept unless they are O(retired).
     type: list
     elements: dict
     required: true
     suboptions:
-      name: {description: Name of the deployment and of its monitor., type: str, required: true}
+      name: {description: Name of the monitor., type: str, required: true}
+      deployment: {description: Name of the deployment., type: str, required: true}
       mode: {description: Mode of the deployment., type: str, required: true}
       quorum: {description: Sentinels that have to agree that the primary is down., type: int, required: true}
       auth_pass: {description: Password with which it logs in to the instances., type: str, required: true}
@@ -77,6 +83,16 @@ options:
         type: list
         elements: dict
         required: true
+  retired:
+    description: Monitors to remove, each a mapping of its C(name) and an C(endpoint) that must match its primary.
+    type: list
+    elements: dict
+    default: []
+  failed_hosts:
+    description: Hosts that have failed in this run. Changes that affect their deployments are left to the next run.
+    type: list
+    elements: str
+    default: []
   phase:
     description:
       - V(change) does what can be done while the Sentinel runs, and tells in C(phases) what is left to the others.
@@ -84,11 +100,12 @@ options:
         a phase before the next, so that they keep talking to each other.
       - V(move) restarts it to speak TLS to everybody, or plain text again, one Sentinel after the other.
       - V(restart) restarts if something waits for it, so that a play can let one Sentinel go after the other.
+      - V(reset) removes the previous addresses of replicas. Run it on one Sentinel at a time.
       - V(forget) makes it forget replicas and Sentinels that the inventory lacks; one Sentinel after the other.
       - V(prove) opens its connections to instances and Sentinels anew, waits until it has its quorum, and fails with
         what refuses it.
     type: str
-    choices: [change, rotate, move, restart, finish, forget, prove]
+    choices: [change, rotate, move, restart, reset, finish, forget, prove]
     default: change
   playing: {description: "Hosts that this run goes through, in phase V(prove).", type: list, elements: str, default: []}
 """
@@ -109,6 +126,7 @@ health: {description: What is not whole of each deployment., type: dict, returne
 SPEC = {
     **SENTINEL,
     "phase": {"type": "str", "choices": [*PHASES, "prove"], "default": "change"},
+    "failed_hosts": {"type": "list", "elements": "str", "default": []},
     "playing": {"type": "list", "elements": "str", "default": []},
 }
 STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
@@ -148,7 +166,11 @@ def take(module, want: Want):
 
 
 def prove(module, want: Want):
+    if has_failed_member(want):
+        # Deferred changes would fail the verification.
+        module.exit_json(changed=False, health=drift(want).get("health", {}))
     health, left = redis_prove.sentinel(want, lambda: redis_sentinel_state.observe(want, redis_server.Link()))
+    health = key_by_deployment(want, health)
     if left:
         module.fail_json(
             msg=f"[SENTINEL_DEPLOYMENT_DEGRADED] The run leaves a deployment that is not whole. {'; '.join(left)}",

@@ -15,8 +15,16 @@ from unittest import mock
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, inventory, module_args, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
+    deployments,
+    inventory,
+    module_args,
+    rollout,
+    schema,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
 from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
@@ -90,6 +98,11 @@ class ManagedSentinel(_Managed, Sentinel):
     def password(self):
         return self.hostvars.get("redis_sentinel_password", self.hostvars["redis_password"])
 
+    def observe(self):
+        parameters = ArgumentSpecValidator(sentinel_options.SENTINEL).validate(self.arguments()).validated_parameters
+        with self.host.activated():
+            return sentinel_drift.drift(sentinel_options.wanted(parameters, "observe"))
+
 
 class Deployment:
     """An inventory of `size` hosts, named cache1, cache2, ... `variables` are their group variables.
@@ -145,6 +158,7 @@ class Deployment:
             "__redis_check": {
                 "deployments": declared,
                 "instances": names,
+                "leaving": {"instances": {}},
                 "sentinels": deployments.sentinels(declared),
                 "machines": inventory.machines(self.inventory_hosts(self.instances + self.sentinels), names),
             },
@@ -163,10 +177,15 @@ class Deployment:
         return first.host.run("redis_cluster", {"cluster": cluster, "password": first.password, **options}, check)
 
     def validate(self):
-        """Observe all instances. Like redis_check, raise ModuleFailed with every refusal, listed in `errors`."""
-        errors = [error for instance in self.instances for error in instance.observe()["wrong"]]
+        """Observe all servers and return the results by host, or raise ModuleFailed with all refusals in `errors`."""
+        observed = {name: {} for name in self.hostvars}
+        for server in self.instances + self.sentinels:
+            observed[server.name][server.kind] = server.observe()
+        errors = [error for instance in self.instances for error in observed[instance.name]["instance"]["wrong"]]
+        errors += rollout.find_obstacles(self.inventory_hosts(self.instances), {self.name: self.describe()}, observed)
         if errors:
             raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
+        return observed
 
     def health(self, timeout=0):
         """Return the verdict of the run's final health check: {health: [message]}, with `failed` if it fails the run.
@@ -185,7 +204,10 @@ class Deployment:
 
         A refusal raises ModuleFailed before any server changes. Set `variables["cistern_confirm"]` to confirm a risk.
         """
-        self.validate()
+        moved = rollout.find_moved_primaries({self.name: self.describe()}, self.validate())
+        for instance in self.instances:
+            if instance.name in moved.values():
+                instance.configure()
         self.configure()
         if self.variables["redis_mode"] == "cluster":
             self.configure_cluster()

@@ -14,6 +14,10 @@ class SentinelDeployment(Deployment):
         super().__init__(network, 3, **defaults | variables)
 
     @property
+    def monitor(self):
+        return self.variables.get("redis_sentinel_master_name") or self.name
+
+    @property
     def primary(self):
         [primary] = [instance for instance in self.instances if instance.service.pid and instance.is_primary()]
         return primary
@@ -39,7 +43,7 @@ class SentinelDeployment(Deployment):
 
     def read_monitor_values(self, option):
         """Return the set of values that the Sentinels report for an option of the monitor."""
-        return {read_monitors(sentinel.client())[self.name][option] for sentinel in self.sentinels}
+        return {read_monitors(sentinel.client())[self.monitor][option] for sentinel in self.sentinels}
 
     def wait_until_healthy(self):
         """Wait until all Sentinels agree on the primary and reach every server. Return self."""
@@ -51,7 +55,7 @@ class SentinelDeployment(Deployment):
         def has_converged():
             primaries = {instance.address for instance in self.instances if instance.is_primary()}
             agreed = len(primaries) == 1 and self.read_monitor_values("ip") == primaries
-            return agreed and all(is_healthy(client, self.name, *counts) for client in clients)
+            return agreed and all(is_healthy(client, self.monitor, *counts) for client in clients)
 
         wait_for(has_converged, 120)
         return self
@@ -59,12 +63,12 @@ class SentinelDeployment(Deployment):
     def create_load(self):
         """Return a Load that finds the primary through the Sentinels."""
         instance, endpoints = self.instances[0], [(sentinel.address, sentinel.port) for sentinel in self.sentinels]
-        return Load(endpoints, self.name, instance.password, self.sentinels[0].password, user=instance.username)
+        return Load(endpoints, self.monitor, instance.password, self.sentinels[0].password, user=instance.username)
 
     def switchover_arguments(self, target=None):
         declared = self.describe()
         return {
-            "deployment": {key: declared[key] for key in ("name", "mode", "initial", "nodes", "sentinels")},
+            "deployment": {key: declared[key] for key in ("name", "monitor", "mode", "initial", "nodes", "sentinels")},
             "to": target.name if target else "",
             "password": self.instances[0].password,
             "sentinel_password": self.sentinels[0].password,

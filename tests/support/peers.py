@@ -25,7 +25,7 @@ def guarded(target):
 def _ports(target, other):
     """Yield (name, variables, address, port, whether the other machine is let in)."""
     asks = {each.vars["redis_deployment"] for each in other.instances}
-    watches = {name for each in other.sentinels for name in each.watches}
+    watches = {watched.name for each in other.sentinels for watched in each.watches.values()}
     for each in target.instances:
         deployment, at = each.vars["redis_deployment"], reached(each.vars)
         port, *bus = each.ports()
@@ -34,7 +34,8 @@ def _ports(target, other):
         for port in bus:
             yield f"the bus of {each}", each.vars, at, port, deployment in asks
     for each in target.sentinels:
-        lets_in = other.apps or set(each.watches) & (asks | watches) or _allows(each.vars, other)
+        monitored = {watched.name for watched in each.watches.values()}
+        lets_in = other.apps or monitored & (asks | watches) or _allows(each.vars, other)
         yield f"the Sentinel of {each}", each.vars, reached(each.vars), each.host.sentinel_port, lets_in
     for each in target.nodes:
         rules = [rule["address"] for rule in each.vars["citus_hba"] if rule.get("address")]

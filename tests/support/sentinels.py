@@ -29,7 +29,7 @@ def read(inventory):
                 # it speaks as those that it watches do
                 host.vars.update({variable: members[0].vars[variable] for variable in OF_ITS_DEPLOYMENT})
             sentinel = found.setdefault(host.name, Sentinel(host))
-            sentinel.watches[name] = Watched(name, members, sentinels)
+            sentinel.watches[members[0].vars["redis_sentinel_master_name"] or name] = Watched(name, members, sentinels)
     return found
 
 
@@ -64,7 +64,7 @@ def place(host, announced, port):
 
 
 class Sentinel:
-    """One Sentinel: `watches` are its deployments by name; `redis()` is a client of its own."""
+    """One Sentinel: `watches` are its deployments by monitor name; `redis()` is a client of its own."""
 
     def __init__(self, host):
         self.name = host.name

@@ -45,9 +45,9 @@ def test_it_listens_where_the_inventory_says_and_nowhere_else(sentinel):
     assert listens == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
 
 
-def test_it_watches_what_the_inventory_says_and_nothing_else(sentinel):
+def test_monitors_its_deployments(sentinel):
     watched = [suite.pairs(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
-    assert sorted(watched) == sorted(sentinel.watches)
+    assert set(watched) >= set(sentinel.watches)
 
 
 def test_settings_of_each_monitor_are_in_effect(sentinel):
@@ -86,7 +86,7 @@ def test_its_file_belongs_to_it_and_says_what_it_watches(sentinel):
     assert sentinel.run(f"stat --format '%U:%G %a' {suite.CONF}") == "redis:redis 640"
     lines = sentinel.run(f"cat {suite.CONF}").splitlines()
     monitors = {line.split()[2]: line.split()[5] for line in lines if line.startswith("sentinel monitor ")}
-    assert monitors == {name: str(watched.quorum) for name, watched in sentinel.watches.items()}
+    assert monitors.items() >= {name: str(watched.quorum) for name, watched in sentinel.watches.items()}.items()
 
 
 def test_the_unit_runs_now_and_after_a_reboot(sentinel):

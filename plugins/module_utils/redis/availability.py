@@ -81,7 +81,7 @@ def _write_errors(host, client, info):
 
 def _query_sentinel(node, deployment, params):
     """Return a SentinelState whose `quorum` is empty if this Sentinel could lead a failover."""
-    name, passwords = deployment["name"], [params["sentinel_password"]]
+    name, passwords = topology.monitor_name(deployment), [params["sentinel_password"]]
     state = topology.observe_sentinel(node, name, passwords)
     if not state["primary"]:
         return {**state, "quorum": state.get("why", f"does not monitor {name}")}

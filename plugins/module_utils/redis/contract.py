@@ -21,6 +21,8 @@ class Deployment(typing.TypedDict, total=False):
 
     name: str
     mode: str
+    # The name under which Sentinels monitor it.
+    monitor: str
     # a level of redis/tls.py
     tls: str
     me: str | None

@@ -71,9 +71,3 @@ def by_one_door(seen: View, deployment: Deployment) -> View:
         about = {"primary": known(each["primary"]), "replicas": [*map(known, each["replicas"])]}
         sentinels[endpoint] = typing.cast("SentinelState", {**each, **about})
     return {"nodes": states, "sentinels": sentinels}
-
-
-def is_other_door(nodes, monitor) -> bool:
-    """Whether a monitor, if there is one, names an instance as it was known before it changed to TLS, or back."""
-    others = [node["other"] for node in nodes if "other" in node] if monitor else []
-    return bool(others) and Endpoint(monitor["ip"], int(monitor["port"])).key() in others

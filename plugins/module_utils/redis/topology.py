@@ -53,6 +53,11 @@ def endpoint_of(each: Node) -> str:
     return endpoint_key(each["address"], each["port"])
 
 
+def monitor_name(deployment) -> str:
+    """Return the name under which Sentinels monitor a deployment."""
+    return deployment.get("monitor") or deployment["name"]
+
+
 def names(deployment: Deployment) -> dict[str, str]:
     """Return {endpoint: inventory host} of the instances."""
     return {endpoint_of(node): node["host"] for node in deployment["nodes"]}
@@ -71,7 +76,7 @@ def view(deployment: Deployment, passwords, sentinel_password, own=None) -> View
         states = pool.map(lambda node: observe_node(node, passwords), nodes)
         sentinels = pool.map(
             # one whose password is only just being changed may still have that of the instances
-            lambda each: observe_sentinel(each, deployment["name"], [sentinel_password, *passwords]),
+            lambda each: observe_sentinel(each, monitor_name(deployment), [sentinel_password, *passwords]),
             deployment["sentinels"],
         )
         found = {endpoint_of(node): state for node, state in zip(nodes, states)}

@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import transport
@@ -208,10 +209,10 @@ def _sentinel(name, deployment, _host, chosen, hostvars):
     secret = password(hostvars, nodes[0], "redis_password")
     of_its_host = password(hostvars, sentinels[0], "redis_password", secret)
     values = {
-        "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(name, safe='')}/0",
+        "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(monitor_name(deployment), safe='')}/0",
         "REDIS_PASSWORD": secret,
         "REDIS_SENTINELS": endpoints,
-        "REDIS_SENTINEL_MASTER": name,
+        "REDIS_SENTINEL_MASTER": monitor_name(deployment),
         "REDIS_SENTINEL_PASSWORD": password(hostvars, sentinels[0], "redis_sentinel_password", of_its_host),
     }
     return values, []

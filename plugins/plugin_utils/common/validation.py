@@ -17,6 +17,7 @@ SHORTEST_PASSWORD = 16
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
 # -e NAME=VALUE and an inventory in INI make texts of all that they do not know; a number or a boolean is told from one.
 OF_A_TEXT = """, which is a text; write it in YAML, or with -e as JSON: -e '{"name": ...}'"""
+REPLACED_VARIABLES = {"redis_failover_force": "-e cistern_confirm=<lost primary>"}
 
 
 def label_of(host, key, name=None):
@@ -37,7 +38,9 @@ def problems(host, options, home):
     for name, why in host.broken.items():
         yield with_context(label_of(host, name), why)
     for name in host.values:
-        if name not in options:
+        if name in REPLACED_VARIABLES:
+            yield f"[VAR_REPLACED] {label_of(host, name)}: no longer exists; use {REPLACED_VARIABLES[name]}"
+        elif name not in options:
             yield f"[VAR_UNKNOWN] {label_of(host, name)}: there is no such variable{did_you_mean(name, options)}"
     for name, option in options.items():
         if name in host.values and name not in host.broken:

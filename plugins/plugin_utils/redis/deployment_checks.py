@@ -1,6 +1,7 @@
 """What is wrong with a deployment as a whole: its instances beside each other, its Sentinels, its risks."""
 
 import ipaddress
+import itertools
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -17,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments imp
 SHARED = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
-    *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user"),
+    *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
 )
 DIFFERS = (
     "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts; write it once, into the group_vars of the deployment"
@@ -54,6 +55,7 @@ def check(instances, sentinel_hosts, deployments, options):
     yield from redis_tls.of_deployments(by_deployment(instances), deployments)
     yield from redis_cluster_checks.misplaced(instances)
     yield from _endpoints(deployments)
+    yield from _find_duplicate_monitors(deployments)
     for each in sentinel_hosts:
         for name in each.values.get("redis_sentinel_deployments") or []:
             if name not in deployments or not modes.of_deployment(deployments[name]).has_sentinels:
@@ -223,6 +225,18 @@ def _sentinels(deployment, members, everyone):
         elif key == "down-after-milliseconds":
             for text in redis_cluster_checks.too_short(integer(value, 0)):
                 yield False, with_context(f"{origin}: {key}", text)
+
+
+def _find_duplicate_monitors(deployments):
+    for one, other in itertools.combinations(deployments.values(), 2):
+        shared = sorted({each["host"] for each in one["sentinels"]} & {each["host"] for each in other["sentinels"]})
+        if shared and {one["name"], one["monitor"]} & {other["name"], other["monitor"]}:
+            yield (
+                True,
+                f"[SENTINEL_MONITOR_NAME_DUPLICATE] redis_sentinel_master_name: {one['name']} ({one['monitor']}) and "
+                f"{other['name']} ({other['monitor']}) share a Sentinel, so their names must be distinct",
+                shared,
+            )
 
 
 def _endpoints(deployments):

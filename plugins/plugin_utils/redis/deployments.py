@@ -14,7 +14,7 @@ LOOPBACK = ("127.0.0.1", "::1")
 
 
 def deployments(instances, sentinel_hosts, options):
-    """Return {name: {name, mode, tls, quorum, initial, initial_primary, nodes, sentinels}}; a place is "address port".
+    """Return {name: {name, monitor, mode, tls, quorum, initial, initial_primary, nodes, sentinels}}.
 
     `tls` is the level of redis/tls.py that a run brings it to, `clients` whether they are asked for certificates, in
     the words of tls-auth-clients. A cluster has what redis/clusters.py adds.
@@ -34,6 +34,7 @@ def deployments(instances, sentinel_hosts, options):
         ]
         declared[name] = {
             "name": name,
+            "monitor": str(first.values.get("redis_sentinel_master_name") or name),
             "mode": first.get("redis_mode", options),
             "tls": level,
             "clients": redis_tls.clients(members),
@@ -143,7 +144,7 @@ def split_removed(instances, sentinel_hosts, names, options):
     needed = {machines[host] for host in sentinels(staying["deployments"])}
     return staying, {
         "instances": {
-            node["host"]: {**node, "deployment": deployment["name"]}
+            node["host"]: {**node, "deployment": deployment["name"], "monitor": deployment["monitor"]}
             for deployment in before.values()
             for node in deployment["nodes"]
             if node["host"] in named

@@ -28,13 +28,26 @@ def sentinel(action, variables, args):
     [conf] = rendered(action, variables, [args["conf"]], "redis")
     conf["secret_content"] = conf.pop("content")
     deployments = [_deployment(each, args["monitor_baseline"], variables.hostvars) for each in args["deployments"]]
-    rest = {name: value for name, value in args.items() if name != "monitor_baseline"}
+    rest = {name: value for name, value in args.items() if name not in ("monitor_baseline", "declared", "leaving")}
     return {
         **rest,
         "conf": conf,
         "files": rendered(action, variables, args["files"], "redis"),
         "deployments": deployments,
+        "retired": _list_retired_monitors(args),
     }
+
+
+def _list_retired_monitors(args):
+    """Return {name, endpoint} for each endpoint of the inventory's deployments that this Sentinel must not monitor."""
+    nodes = [{**node, "monitor": each["monitor"]} for each in args["declared"].values() for node in each["nodes"]]
+    wanted = {each["monitor"] for each in args["deployments"]}
+    return [
+        {"name": node["monitor"], "endpoint": node[key]}
+        for node in [*nodes, *args["leaving"].values()]
+        for key in ("endpoint", "other")
+        if key in node and node["monitor"] not in wanted
+    ]
 
 
 def _deployment(each, baseline, hostvars):
@@ -45,7 +58,9 @@ def _deployment(each, baseline, hostvars):
     if not by_default:
         settings["auth-user"] = users.SENTINEL
     return {
-        **{key: each[key] for key in ("name", "mode", "quorum", "initial", "nodes", "sentinels")},
+        "name": each["monitor"],
+        "deployment": each["name"],
+        **{key: each[key] for key in ("mode", "quorum", "initial", "nodes", "sentinels")},
         "auth_pass": password if by_default else users.link_password(password, users.SENTINEL),
         "password": password,
         # null takes a setting away

@@ -54,6 +54,11 @@ def _formats(instance, options):
     for name, pattern, problem in (
         ("redis_instance", r"([a-z0-9][a-z0-9-]*)?", "small letters, digits and hyphens"),
         ("redis_deployment", r"[a-z0-9][a-z0-9_-]*", "small letters, digits, hyphens and underscores"),
+        (
+            "redis_sentinel_master_name",
+            r"([A-Za-z0-9_][A-Za-z0-9._-]*)?",
+            "letters, digits, dots, hyphens and underscores",
+        ),
         ("redis_version", rf"({VERSION})?", 'a version such as "7.0" or "7.0.15", in quotes'),
         # modules take another one for the same folder than the check does
         ("redis_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/pki"'),

@@ -43,6 +43,7 @@ redis_certificate_names: []
 redis_certificate_days: 397
 
 # -- Sentinel: the monitor of the deployment, and the Sentinel of the host
+redis_sentinel_master_name: ''
 redis_sentinel_quorum: 0
 redis_sentinel_config: {}
 redis_sentinel_deployments: []

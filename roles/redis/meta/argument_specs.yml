@@ -114,6 +114,12 @@ argument_specs:
         description: Settings of a single host, laid over O(redis_group_config).
         type: dict
         default: {}
+      redis_sentinel_master_name:
+        description:
+          - The name under which Sentinels monitor the deployment and clients look up its primary.
+          - Empty means C(redis_deployment). Set it to the existing name when taking over Sentinels.
+        type: str
+        default: ''
       redis_sentinel_quorum:
         description: How many Sentinels must find the primary gone. 0 is the majority of them.
         type: int
@@ -451,10 +457,6 @@ argument_specs:
         description: The inventory host that becomes primary. Empty is the best replica; a cluster needs to be told.
         type: str
         default: ''
-      redis_failover_force:
-        description: In a cluster, take over from a primary that does not answer. What it had not sent is lost.
-        type: bool
-        default: false
   audit:
     short_description: Who may do what
     description:

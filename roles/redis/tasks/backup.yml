@@ -16,9 +16,9 @@
   tags: [always]
 
 # it costs no worker, where each task that is skipped costs one a host
-- name: Backup | Leave where a host has no backup
+- name: Backup | Skip hosts without backups, and deployments with a failed member
   ansible.builtin.meta: end_role
-  when: not __redis_backup_is_needed
+  when: not __redis_backup_is_needed or (__redis_due is defined and __redis_is_halted)
   tags: [redis, redis_backup]
 
 - name: Backup | Install programs, secrets and units

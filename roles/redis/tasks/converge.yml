@@ -25,7 +25,7 @@
       of: ["{{ __redis_deployment }}"]
       authority: "{{ __redis_authority }}"
       server: "{{ __redis_certificate }}"
-  when: __redis_certificate_why ~ __redis_client_why != '' or not __redis_trusts
+  when: (__redis_certificate_why ~ __redis_client_why != '' or not __redis_trusts) and not __redis_is_halted
   tags: [redis, redis_configure]
 
 - name: Configure the instance

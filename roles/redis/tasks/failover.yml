@@ -17,7 +17,7 @@
     deployments: "{{ __redis_check.deployments }}"
     deployment: "{{ redis_failover | default('') }}"
     to: "{{ redis_failover_to | default('') }}"
-    force: "{{ redis_failover_force | default(false) }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ __redis_failover_vars.redis_password }}"
     sentinel_password: "{{ __redis_failover_vars.redis_sentinel_password | default(__redis_failover_vars.redis_password) }}"
   vars:

@@ -7,4 +7,4 @@
     file: "{{ __redis_packages_file }}"
     apply:
       tags: [redis, redis_install]
-  when: __redis_machine.is_owner and __redis_observed.due.packages
+  when: __redis_machine.is_owner and __redis_observed.due.packages and not __redis_is_halted

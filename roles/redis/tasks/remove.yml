@@ -14,6 +14,17 @@
   vars:
     __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_check.sentinels | intersect(ansible_play_hosts_all) }}"
 
+- name: Remove | Check that the Sentinels to be stopped have no other monitors
+  cistern.core.redis_remove:
+    unit: "{{ __redis_sentinel_unit }}"
+    conf: "{{ __redis_sentinel_conf.path }}"
+    monitors: "{{ __redis_monitor_names }}"
+    validate_only: true
+  when: inventory_hostname in __redis_check.leaving.sentinels
+  ignore_unreachable: true
+  any_errors_fatal: true
+  tags: [redis, redis_remove]
+
 - name: Remove | Empty the nodes that leave a cluster
   cistern.core.redis_cluster:
     cluster: "{{ __redis_deployment }}"
@@ -66,6 +77,7 @@
       cistern.core.redis_remove:
         unit: "{{ __redis_sentinel_unit }}"
         conf: "{{ __redis_sentinel_conf.path }}"
+        monitors: "{{ __redis_monitor_names }}"
         files: "{{ __redis_sentinel_files | selectattr('template', 'defined') | map(attribute='path') }}"
       when: inventory_hostname in __redis_check.leaving.sentinels
       ignore_unreachable: true
@@ -77,11 +89,11 @@
       when: inventory_hostname in __redis_check.sentinels
 
     - name: Remove | Make the Sentinels forget what left, one after the other
-      cistern.core.redis_sentinel:
-        phase: forget
-        sentinel: __redis_sentinel_args
+      ansible.builtin.include_tasks: sentinel_phase.yml
+      loop: "{{ ['forget'] | product(__redis_check.sentinels) | list }}"
+      loop_control:
+        loop_var: __redis_phase_and_host
       when: inventory_hostname in __redis_check.sentinels
-      throttle: 1
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml

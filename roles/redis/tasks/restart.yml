@@ -17,4 +17,4 @@
     cluster: "{{ __redis_deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
-  when: __redis_cluster_restarts and not ansible_check_mode
+  when: __redis_cluster_restarts and not ansible_check_mode and not __redis_is_halted

@@ -5,4 +5,4 @@
     force_restart: "{{ redis_restart is defined }}"
     instance: __redis_instance_args
   register: __redis_restarted
-  when: __redis_batches[inventory_hostname] | default(-1) == __redis_batch and not __redis_has_failed_before
+  when: __redis_batches[inventory_hostname] | default(-1) == __redis_batch and not __redis_is_halted

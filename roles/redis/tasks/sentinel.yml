@@ -5,6 +5,8 @@
 # included, so that a host without a Sentinel skips one task and not each
 - name: Configure the Sentinel, and prove that it runs so
   ansible.builtin.include_tasks: sentinel_converge.yml
-  when: inventory_hostname in __redis_due.due.sentinels
+  when:
+    - inventory_hostname in __redis_due.due.sentinels
+    - __redis_sentinel_here.deployments is not subset(__redis_halted_deployments)
   # what it includes has tags of its own
   tags: [always]

@@ -31,14 +31,15 @@
   when: "'rotate' in __redis_sentinel_changed.phases | default([])"
 
 # whatever redis_restart_policy says, to TLS or back they follow the instances
-- name: Sentinel | Restart where a change needs it, one Sentinel after the other
-  cistern.core.redis_sentinel:
-    phase: "{{ 'move' if 'move' in __redis_sentinel_changed.phases else 'restart' }}"
-    sentinel: __redis_sentinel_args
-  when: >-
-    'move' in __redis_sentinel_changed.phases | default([])
-    or ('restart' in __redis_sentinel_changed.phases | default([]) and redis_restart_policy == 'rolling')
-  throttle: 1
+- name: Sentinel | Restart and reset one Sentinel at a time
+  ansible.builtin.include_tasks:
+    file: sentinel_phase.yml
+    apply:
+      tags: [redis, redis_sentinel]
+  loop: "{{ ['move', 'restart', 'reset'] | product(ansible_play_hosts) | list }}"
+  loop_control:
+    loop_var: __redis_phase_and_host
+  when: __redis_phase_and_host[0] in hostvars[__redis_phase_and_host[1]]['__redis_sentinel_changed'].phases | default([])
 
 - name: Sentinel | Forget the old password, and remove what is not used any more
   cistern.core.redis_sentinel:

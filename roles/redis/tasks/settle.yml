@@ -8,7 +8,7 @@
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   register: __redis_clustered_now
-  when: __redis_makes_cluster
+  when: __redis_makes_cluster and not __redis_is_halted
 
 - name: Settle | Wait until a replica has the data of its primary
   cistern.core.redis_config:

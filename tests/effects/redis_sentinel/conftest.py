@@ -38,7 +38,7 @@ def wait_until_healthy(cache, sessions):
     def are_both_healthy():
         return all(
             all(is_healthy(client, name) for client in clients) and len(instances.primaries(members)) == 1
-            for name, members in (("cache", cache), ("sessions", sessions))
+            for name, members in (("cache", cache), ("Sessions.Prod", sessions))
         )
 
     return lambda: wait_for(are_both_healthy, 180)

@@ -14,6 +14,7 @@ from sentinels import UNIT
 from waiting import wait_for
 
 JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_sentinel/joined.yml")]
+MONITORS = ("cache", "Sessions.Prod")
 BLOCK_SENTINEL_PORT = """
 table inet fault {{
   chain in {{ type filter hook input priority 0; iif != "lo" tcp dport {port} drop; }}
@@ -81,7 +82,7 @@ def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels)
     }
     clients = {name: [sentinel.redis(old), sentinel.redis(new)] for name, sentinel in sentinels.items()}
     try:
-        with QuorumProbe(clients, ["cache", "sessions"]) as probe:
+        with QuorumProbe(clients, MONITORS) as probe:
             run = playbook.run(change, ["-vvv", "--diff"])
         assert probe.checks > 0 and probe.failures == []
         assert old not in run.output and new not in run.output
@@ -96,6 +97,56 @@ def test_changes_settings_and_sentinel_password_live(playbook, cache, sentinels)
         playbook.run()
     assert (read_pids(cache), read_pids(sentinels)) == pids
     assert find_primary(cache) is primary
+
+
+def test_adds_and_removes_host(playbook, cache, load):
+    primary, added = find_primary(cache), instances.read([playbook.inventory, JOINED[1]])["redis4"]
+    clients = [instance.sentinel(seconds=10) for instance in cache.values()]
+
+    def is_known():
+        return added.address in str([client.execute_command("SENTINEL", "REPLICAS", "cache") for client in clients])
+
+    with load:
+        load.wait_steady()
+        playbook.run(options=JOINED)
+        assert added.direct().execute_command("ROLE")[1:4] == [primary.address, primary.port, "connected"]
+        wait_for(is_known, 60)
+
+        refused = playbook.run({"redis_remove": primary.name}, JOINED, fails=True, name="redis_remove")
+        assert Message("REDIS_REMOVAL_IS_PRIMARY", "cache") in refused.messages
+        assert refused.changed == 0
+
+        faults.power_off(added)
+        try:
+            playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+            assert not is_known()
+        finally:
+            faults.power_on(added)
+
+        # The unreachable host kept its configuration, so it rejoins after booting.
+        wait_for(is_known, 60)
+        playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
+        assert not is_known() and added.pid() == 0
+        load.wait_steady()
+    assert load.verify() == []
+    # The following tests' runs remove the host from the firewall rules and backup jobs of the others.
+
+
+def test_failed_sentinel_restart_stops_the_others(playbook, sentinels):
+    pids, directory = read_pids(sentinels), f"/etc/systemd/system/{UNIT}.d"
+    fail_once = "[Service]\nExecStartPre=+/bin/sh -c '! rm /run/fail-once'"
+    for sentinel in sentinels.values():
+        sentinel.run(f'echo "{fail_once}" > {directory}/fault.conf; touch /run/fail-once {directory}/cistern.conf')
+    try:
+        run = playbook.run(fails=True, name="redis")
+        assert "SENTINEL_ROLLED_BACK" in codes_in(run.output)
+        [new_pid] = [pid for name, pid in read_pids(sentinels).items() if pid != pids[name]]
+        assert new_pid
+    finally:
+        for sentinel in sentinels.values():
+            sentinel.run(
+                f"rm -f {directory}/fault.conf /run/fail-once; systemctl daemon-reload; systemctl restart {UNIT}"
+            )
 
 
 def read_downtime(sentinel):
@@ -162,8 +213,19 @@ class TestChangeThatNeedsRestarts:
 
         wait_for(lambda: all(map(has_executed_hooks, sentinels.values())), 60)
 
-    def test_reverting_removes_hooks_last(self, playbook, sentinels):
+    def test_reverting_resets_stale_address_and_removes_hooks_last(self, playbook, cache, sentinels):
+        replica = next(instance for instance in cache.values() if instance.role() == "slave")
+        replica.redis().config_set("replica-announce-port", 9)
+        replica.redis().client_kill_filter(_type="master")
+
+        def list_stale_sentinels():
+            return [
+                name for name, each in sentinels.items() if (replica.address, 9) in each.others("REPLICAS", "cache")
+            ]
+
+        wait_for(lambda: list_stale_sentinels() == list(sentinels), 60)
         run = playbook.run()
+        assert list_stale_sentinels() == []
         paths = [f"/usr/local/lib/cistern/sentinel-{name}" for name in self.HOOKS]
         for name, sentinel in sentinels.items():
             assert run.steps(name)[-2:] == [Message("FILE_REMOVE", path) for path in paths]
@@ -175,6 +237,7 @@ def test_rejects_sentinel_port_in_use(playbook, sentinels):
     run = playbook.run({"redis_sentinel_tls_port": 22, "firewall_enabled": False}, fails=True)
     for name in sentinels:
         assert Message("HOST_PORT_IN_USE", name, 22, "ssh.service") in run.messages
+        assert Message("SENTINEL_TLS_PORT_CHANGED", name) in run.messages
     assert run.changed == 0
     assert read_pids(sentinels) == pids
 
@@ -184,6 +247,9 @@ def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
     configured = primary.redis().config_get("slowlog-log-slower-than")
     for instance in cache.values():
         instance.redis().config_set("slowlog-log-slower-than", 4321)
+    sentinel = primary.sentinel(seconds=10)
+    for monitor in MONITORS:
+        sentinel.execute_command("SENTINEL", "SET", monitor, "parallel-syncs", 7)
     try:
         for instance in sessions.values():
             instance.run(f"systemctl mask --runtime --now {instance.unit}")
@@ -192,44 +258,12 @@ def test_broken_deployment_does_not_block_another(playbook, cache, sessions):
             assert instance.redis().config_get("slowlog-log-slower-than") == configured
             assert Message("REDIS_SET_CONFIG", "slowlog-log-slower-than", 4321) in run.steps(name)
         assert read_pids(cache) == pids and find_primary(cache) is primary
+        assert [read_monitors(sentinel)[monitor]["parallel-syncs"] for monitor in MONITORS] == ["1", "7"]
         assert playbook.run({"redis_failover": "cache"}, name="redis_failover").changed == 1
     finally:
         for instance in sessions.values():
             instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")
-
-
-def test_adds_and_removes_host(playbook, cache, load):
-    primary, added = find_primary(cache), instances.read([playbook.inventory, JOINED[1]])["redis4"]
-    clients = [instance.sentinel(seconds=10) for instance in cache.values()]
-
-    def is_known():
-        return added.address in str([client.execute_command("SENTINEL", "REPLICAS", "cache") for client in clients])
-
-    with load:
-        load.wait_steady()
-        playbook.run(options=JOINED)
-        assert added.direct().execute_command("ROLE")[1:4] == [primary.address, primary.port, "connected"]
-        wait_for(is_known, 60)
-
-        refused = playbook.run({"redis_remove": primary.name}, JOINED, fails=True, name="redis_remove")
-        assert Message("REDIS_REMOVAL_IS_PRIMARY", "cache") in refused.messages
-        assert refused.changed == 0
-
-        faults.power_off(added)
-        try:
-            playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
-            assert not is_known()
-        finally:
-            faults.power_on(added)
-
-        # The unreachable host kept its configuration, so it rejoins after booting.
-        wait_for(is_known, 60)
-        playbook.run({"redis_remove": "redis4"}, JOINED, name="redis_remove")
-        assert not is_known() and added.pid() == 0
-        load.wait_steady()
-    assert load.verify() == []
-    # Remove the host from the firewall rules and backup jobs of the others.
-    playbook.run()
+        sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
 
 
 def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, sentinels, wait_until_healthy):
@@ -241,7 +275,7 @@ def test_reboot_causes_no_change_and_lost_quorum_is_reported(playbook, cache, se
     client, rules = sentinels[isolated.name].redis(), BLOCK_SENTINEL_PORT.format(port=isolated.sentinel_port)
     subprocess.run([*faults.in_network_of(isolated), "nft", "-f", "-"], input=rules, text=True, check=True)
     try:
-        wait_for(lambda: not any(has_quorum(client, name) for name in deployments), 60)
+        wait_for(lambda: not any(has_quorum(client, name) for name in MONITORS), 60)
         run = playbook.run()
     finally:
         faults.heal(isolated)

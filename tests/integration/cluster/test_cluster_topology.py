@@ -5,16 +5,13 @@ import signal
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
 from cluster_load import SLOTS
-from local_host import ModuleFailed
-from messages import Message, raises
+from messages import Message
 from waiting import wait_for
 
 
 def test_switchover_loses_no_writes(cluster):
     primary = cluster.primaries()[0]
     replica = cluster.replica_of(primary)
-    with raises(ModuleFailed, "CLUSTER_FORCE_NOT_NEEDED", primary.name):
-        cluster.switch_over(replica, force=True)
     with cluster.load() as load:
         load.wait_steady()
         assert cluster.switch_over(replica)["steps"] == [Message("CLUSTER_FAILOVER", [primary.name, replica.name])]

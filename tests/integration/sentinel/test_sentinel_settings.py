@@ -61,13 +61,18 @@ def test_repairs_manual_changes(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_removes_only_undeclared_monitor(cache):
-    pids, ids = read_pids(cache), read_ids(cache)
-    for sentinel in cache.sentinels:
-        sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
-    assert check_and_apply(cache) == [[Message("SENTINEL_REMOVE_MONITOR", "old")]] * 3
-    assert [list(read_monitors(sentinel.client())) for sentinel in cache.sentinels] == [["cache"]] * 3
-    assert (read_pids(cache), read_ids(cache)) == (pids, ids)
+def test_keeps_monitor_until_its_deployment_is_removed(cache):
+    pids, sentinel = read_pids(cache), cache.sentinels[0]
+    sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
+    result = sentinel.configure()
+    assert (result["steps"], result["notes"]) == ([], [Message("SENTINEL_UNMANAGED_MONITOR", "old")])
+    with raises(ModuleFailed, "SENTINEL_REMOVAL_HAS_MONITORS", "old"):
+        sentinel.host.run("redis_remove", {"unit": UNIT, "conf": str(sentinel.config_file), "monitors": ["cache"]})
+
+    retired = [{"name": "old", "endpoint": f"{sentinel.address} 6400"}]
+    assert sentinel.configure(retired=retired)["steps"] == [Message("SENTINEL_REMOVE_MONITOR", "old")]
+    assert list(read_monitors(sentinel.client())) == ["cache"]
+    assert read_pids(cache) == pids
 
 
 def test_keeps_quorum_while_sentinel_password_changes(cache):
@@ -134,13 +139,21 @@ def test_completes_restart_interrupted_after_stop(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-def test_failed_restart_restores_previous_configuration(cache, monkeypatch):
+@pytest.mark.parametrize("is_running", [True, False], ids=["running", "stopped"])
+def test_failed_start_restores_previous_configuration(cache, monkeypatch, tmp_path, is_running):
     ids, sentinel = read_ids(cache), cache.sentinels[0]
-    old, occupied = sentinel.port, cache.instances[0].port
+    drop_in = sentinel.host.path(f"/etc/systemd/system/{UNIT}.d/cistern.conf")
+    content = drop_in.read_text()
+    if not is_running:
+        sentinel.service.stop()
     with monkeypatch.context() as patch:
-        patch.setitem(sentinel.variables, "redis_sentinel_port", occupied)
-        with raises(ModuleFailed, "UNIT_SYSTEMCTL_FAILED", UNIT, ["port", old, occupied]):
+        patch.setitem(sentinel.variables, "redis_sentinel_port", cache.instances[0].port)
+        patch.setitem(sentinel.variables, "redis_sentinel_log_file", str(tmp_path / "sentinel.log"))
+        with raises(ModuleFailed, "UNIT_SYSTEMCTL_FAILED", UNIT, "Address already in use"):
+            sentinel.configure()
             sentinel.configure("restart")
+    assert sentinel.service.pid and drop_in.read_text() == content
+    sentinel.configure("finish")  # Removes the logrotate rule of the abandoned log file.
     cache.wait_until_healthy().assert_sentinels_unchanged()
     assert read_ids(cache) == ids
 
@@ -164,8 +177,9 @@ def test_adopts_unmanaged_config_file_and_keeps_copy(cache):
     sentinel.config_file.write_text("\n".join([*lines, f"sentinel monitor mine {sentinel.address} 6400 1\n"]))
     sentinel.service.start()
 
-    assert sentinel.configure()["steps"] == [Message("SENTINEL_REMOVE_MONITOR", "mine")]
+    assert sentinel.configure()["steps"] == []
     assert sentinel.configure("restart")["steps"] == [Message("UNIT_RESTART", UNIT, sentinel.config_file)]
+    assert "mine" in read_monitors(sentinel.client())
     assert "sentinel monitor cache" in sentinel.config_file.with_suffix(".conf.before-cistern").read_text()
     assert read_ids(cache) == ids
     cache.wait_until_healthy().assert_sentinels_unchanged()

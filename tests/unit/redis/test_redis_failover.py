@@ -13,10 +13,11 @@ from ansible_collections.cistern.core.plugins.action.redis_failover import Actio
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import guarded_plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe, plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import names
 from case_files import Cases
-from messages import Message, expected, messages_in
+from messages import Message, expected, messages_in, raises
 
 CASES = Cases("redis/switchover", "want", "have", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
@@ -30,6 +31,7 @@ def usual():
     nodes = [{"host": f"redis{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2, 3)]
     deployment = {
         "name": "cache",
+        "monitor": "cache",
         "mode": "sentinel",
         "me": None,
         "initial": R1,
@@ -44,6 +46,7 @@ def usual():
         "syncs": False,
         "loading": False,
         "offset": 100,
+        "shared": 101,
         "history": ["a", "0" * 40],
         "priority": 100,
         "settings": {"min-replicas-to-write": 1, "min-replicas-max-lag": 10, "repl-ping-replica-period": 10},
@@ -85,11 +88,11 @@ def test_plan(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as refusal:
-            plan(want, have)
+            guarded_plan(want, have)
         assert messages_in(refusal.value) == expected(case["refused"])
     else:
         hosts = names(want["deployment"])
-        steps = [describe(step, hosts) for step in plan(want, have)]
+        steps = [describe(step, hosts) for step in guarded_plan(want, have)]
         assert steps == expected(case["steps"])
         # The steps must not involve any other host.
         assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
@@ -222,3 +225,13 @@ def test_what_was_changed_is_put_back(monkeypatch, change, now, fails, error):
     assert (R3, "CONFIG SET replica-priority 1000100") in servers.done
     assert servers.done[-2:] == [(R3, "CONFIG SET replica-priority 100"), (R3, "CONFIG REWRITE")]
     assert not [text for _endpoint, text in servers.done if text.startswith("REPLICAOF")]
+
+
+def test_gives_up_on_endless_failover_without_resuming_writes(monkeypatch):
+    monkeypatch.setattr(redis_switchover, "FAILOVER_TIMEOUT_SECONDS", 0)
+    want, have = usual()
+    servers = Servers(have, {})
+    servers.master = lambda _endpoint: {"flags": "master,failover_in_progress", "failover_timeout": 86400}
+    with raises(Failed, "SWITCHOVER_FAILOVER_TIMEOUT", "redis3"):
+        redis_switchover.take(servers, plan(want, have), have, lambda _text: None)
+    assert (R1, "CLIENT UNPAUSE") not in servers.done

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
@@ -14,11 +15,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape i
 ATTEMPT, ATTEMPTS = 7, 4
 
 
-def primary_of(have: Have, replica: str, hosts, force=False) -> str:
+def primary_of(have: Have, replica: str, hosts) -> str:
     """Return the endpoint whose part a replica is to take, '' where it is primary itself.
 
-    Raises Refused unless all is whole. With `force`, the primary is one that does not answer: what it had not sent to
-    the replica is lost.
+    Raises Refused if the primary responds and the cluster is degraded.
     """
     view = have["nodes"][replica]
     if not view["answers"]:
@@ -30,24 +30,33 @@ def primary_of(have: Have, replica: str, hosts, force=False) -> str:
     there = {each["id"]: endpoint for endpoint, each in answering(have).items()}
     answers = name in there
     primary = there.get(name) or (view["knows"][name]["endpoint"] if name in view["knows"] else "")
-    called = hosts.get(primary, primary)
-    if force:
-        if answers:
-            raise Refused(
-                f"[CLUSTER_FORCE_NOT_NEEDED] {called} answers, and hands over without losing a write; leave "
-                "redis_failover_force out"
-            )
-        return primary
-    if not answers:
-        raise Refused(
-            f"[CLUSTER_PRIMARY_UNREACHABLE] {called}, the primary of {hosts[replica]}, does not answer. After "
-            "cluster-node-timeout its replica takes over by itself, unless most of the primaries are gone; then -e "
-            "redis_failover_force=true makes it so, and what had not reached the replica is lost"
-        )
-    wrong = gate.problems(have, hosts)
+    wrong = gate.problems(have, hosts) if answers else []
     if wrong:
         raise Refused("; ".join(wrong))
     return primary
+
+
+def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
+    """Return the step that replaces `primary`, the result of primary_of(). `how` is the option of CLUSTER FAILOVER."""
+    view = have["nodes"][replica]
+    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in answering(have).values()}
+    return (
+        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else forced(have)}] if primary else []
+    )
+
+
+def _assess_lost_primary(step, want, _have):
+    if step["how"]:
+        replica, primary = want["hosts"][step["at"]], want["hosts"].get(step["of"])
+        yield Risk(
+            f"[CLUSTER_PRIMARY_UNREACHABLE] the primary of {replica} ({primary or 'address unknown'}) does not "
+            f"respond. A forced failover loses the writes that have not reached {replica}.",
+            "Bring the primary back, or wait for the automatic failover, which requires a majority of the primaries.",
+            primary or want["name"],
+        )
+
+
+STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _assess_lost_primary)}
 
 
 def crowded(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:

@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, rollback
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import endpoint_change, persistence, rollback
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
@@ -108,6 +108,8 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         if step["have"].split(" ")[0] == step["of"].split(" ")[0]:
             _follow_after_others(want["deployment"], step["of"], have["passwords"])
         link.client.execute_command("REPLICAOF", *step["of"].split(" "))
+    elif do == "reconnect":
+        endpoint_change.reconnect(step, want, have, link.client)
     elif do == "switch over":
         _switch_over(want, have)
     elif do == "restart":
@@ -147,7 +149,9 @@ def _leave_alone(want: Want):
             try:
                 address, port = endpoint.rsplit(" ", 1)
                 client = redis_server.reach(address, port, [want["sentinel_password"], want["password"]], 2, True)
-                client.execute_command("SENTINEL", "SET", want["deployment"]["name"], *redis_tls.PATIENT)
+                client.execute_command(
+                    "SENTINEL", "SET", redis_topology.monitor_name(want["deployment"]), *redis_tls.PATIENT
+                )
             except (ValueError, OSError, redis_server.WrongPassword, redis_server.RedisError):
                 # another instance may have done it before
                 continue

@@ -46,6 +46,8 @@ def describe(step: Step) -> str:
         )
     if do == "replicate":
         return f"[REDIS_ATTACH_REPLICA] replicate {step['of']} (was {step['have']})"
+    if do == "reconnect":
+        return f"[REDIS_RECONNECT_REPLICA] reconnect to {step['of']} to announce the new address"
     if do == "switch over":
         return "[REDIS_SWITCH_OVER] switch over to a replica"
     if do in (*DOORS, *USERS):

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import cluster_node
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import cluster_node, endpoint_change
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import StillInUse
@@ -51,6 +51,7 @@ def drift(want: Want) -> dict:
             "client_certificate": have["client_certificate"] or moves,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
+            "rollout": endpoint_change.summarize(have, steps, immutable(want["immutable"], have["running_version"])),
             **role(have),
             **cluster_node.report(want, have),
         }

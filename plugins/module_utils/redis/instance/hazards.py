@@ -25,6 +25,7 @@ STEP_HAZARDS = {
     # The observe and change phases plan "report" in place of "restart", and must refuse the same risks.
     "report": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
     "replicate": Hazard(Effect.DESTROYS_DATA, _combine()),
+    "reconnect": Hazard(Effect.BLOCKS_WRITES, safeguard="The replica resumes from the same primary within a second."),
     "switch over": Hazard(Effect.BLOCKS_WRITES, safeguard="The switchover has its own guarded plan."),
     "close default": Hazard(Effect.BLOCKS_WRITES, safeguard="Planning fails while clients use the default user."),
     "default password": _CHANGES_ACCESS,

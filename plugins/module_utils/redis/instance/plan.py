@@ -6,6 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import access as redis_access
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import endpoint_change
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication as redis_roles
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import needs_aof_rewrite
@@ -121,6 +122,7 @@ def _change(want: Want, have: Have, running: Settings, conf: list[Step]) -> list
         # Once the file is written, a crash or reboot would replay the AOF with it.
         steps.append({"do": "rewrite aof"})
     steps += redis_access.steps(want, have, running, drift) + redis_roles.steps(want, have) + conf
+    steps += endpoint_change.plan_reconnect(want, have)
     if have["unit"]["enabled"] != "enabled":
         steps.append({"do": "enable", "unit": want["unit"]})
     return steps + _restart(want, have, running, drift)

@@ -20,6 +20,8 @@ class Want(typing.TypedDict):
     deployment: Deployment
     password: str
     sentinel_password: str
+    # For a Sentinel, the monitor names of the inventory's deployments.
+    monitors: list[str]
     host: str
     confirm: list[str]
 
@@ -32,6 +34,7 @@ class Have(typing.TypedDict):
     # slots that it serves as a node of a cluster, None where it does not say; its part of that is of no use without it
     serves: list[str] | None
     membership: list[str]
+    monitors: list[str]
     # the data of a server that responds, or else of its files
     state: NodeState | None
     stored: DataFiles | None

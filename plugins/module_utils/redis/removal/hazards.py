@@ -45,7 +45,18 @@ def _assess_last_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Ri
         )
 
 
-_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _assess_last_copy)
+def _assess_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
+    yield from _assess_last_copy(step, want, have)
+    for name in have.get("monitors", []):
+        if name not in want["monitors"]:
+            yield Risk(
+                f"[SENTINEL_REMOVAL_HAS_MONITORS] The removal would stop a Sentinel that also monitors {name}, which "
+                "is not in the inventory.",
+                f"Move that monitor to another Sentinel, then run `SENTINEL REMOVE {name}` on this one.",
+            )
+
+
+_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _assess_removal)
 STEP_HAZARDS = {
     "save": HARMLESS,
     "stop": _REMOVES_COPY,

@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
 
 NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
@@ -35,6 +36,7 @@ def observe(want: Want) -> Have:
         "decision": None,
         "serves": [],
         "membership": [],
+        "monitors": list(sentinel_conf.read(conf)["monitors"]),
         "state": state,
         "stored": None,
         "primary": None,

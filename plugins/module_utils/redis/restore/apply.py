@@ -140,7 +140,7 @@ class Restore:
         self._set_patience(step["endpoint"], step["to"])
 
     def _set_patience(self, endpoint, value):
-        name = self.servers.deployment["name"]
+        name = redis_topology.monitor_name(self.servers.deployment)
         if value < PATIENCE:
             restore_observe.wait_seen(self.servers, endpoint)
         self.servers.sentinel(endpoint, "SET", name, "down-after-milliseconds", value)

@@ -32,7 +32,7 @@ def observe(servers, me, state, seconds=30) -> Have:
 
 def _patience(servers, endpoint):
     try:
-        master = pairs(servers.sentinel(endpoint, "MASTER", servers.deployment["name"]))
+        master = pairs(servers.sentinel(endpoint, "MASTER", redis_topology.monitor_name(servers.deployment)))
     except (redis_server.RedisError, redis_server.WrongPassword, OSError):
         return None
     return int(master["down-after-milliseconds"])
@@ -44,7 +44,12 @@ def wait_seen(servers, endpoint):
     It counts from when it first saw it as one (sentinel.c, sentinelCheckSubjectivelyDown).
     """
     until = time.monotonic() + SEEN_SECONDS
-    while pairs(servers.sentinel(endpoint, "MASTER", servers.deployment["name"])).get("role-reported") == "slave":
+    while (
+        pairs(servers.sentinel(endpoint, "MASTER", redis_topology.monitor_name(servers.deployment))).get(
+            "role-reported"
+        )
+        == "slave"
+    ):
         if time.monotonic() > until:
             break
         time.sleep(0.2)

@@ -4,6 +4,7 @@ import grp
 import os
 import pwd
 import re
+import shutil
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd, unit_start
@@ -15,13 +16,17 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.client import L
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import forget
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import quorum, reach
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import observe_members, quorum, reach
+
+# Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
+PREVIOUS = ".previous"
 
 
 def apply(step: Step, want: Want, have: Have, link: Link):
     """Take one step."""
     do = step["do"]
     if do in ("write", "remove") and "monitors" not in step:
+        _keep_drop_in(step, want, have)
         files.write(next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified"))
     elif do == "write":
         files.write({**want["conf"], "content": conf.first(_content(want, have), step["monitors"], want["hooks"])})
@@ -36,8 +41,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.do("enable", step["unit"])
     elif do == "start":
-        unit_start.run("start", step["unit"], _log(want))
-        link.client = _reconnect(want)
+        _start(want, have, link, None if have["first"] else have["text"])
     elif do == "restart":
         _restart(step, want, have, link)
     elif do == "certificate" and want["certificate"]:
@@ -77,10 +81,12 @@ def hide(log, before, password):
 
 def _forget(step: Step, want: Want, have: Have, link: Link):
     deployment = next(each for each in want["deployments"] if each["name"] == step["name"])
-    nodes, sentinels = (
-        {redis_topology.endpoint_of(each) for each in deployment[key]} for key in ("nodes", "sentinels")
-    )
-    forget(link.client, step["name"], nodes - {have["primaries"][step["name"]]}, sentinels - {want["me"]})
+    seen = observe_members(want, deployment)
+    # Only connected members can be discovered again.
+    replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
+    own = redis_topology.endpoint_key(have["own"]["announce-ip"], have["own"]["announce-port"])
+    peers = {endpoint for endpoint, state in seen["sentinels"].items() if state["primary"]} - {want["me"], own}
+    forget(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
 def _change(step: Step, want: Want, client):
@@ -134,21 +140,59 @@ def _reconnect(want: Want):
         return reach(want, conf.read(file.read()))
 
 
+def _list_drop_ins(want: Want) -> list[str]:
+    return [file["path"] for file in want["files"] if file.get("unit") and f"/{want['unit']}.d/" in file["path"]]
+
+
+def _keep_drop_in(step: Step, want: Want, have: Have):
+    """Copy the drop-in of the last start: the previous log file and hooks need its sandbox exceptions."""
+    found, started = have["files"].get(step["path"]), have["unit"]["started"]
+    is_in_use = found and (not started or found["mtime"] <= started)
+    if is_in_use and step["path"] in _list_drop_ins(want) and "modified" not in step:
+        shutil.copy(step["path"], step["path"] + PREVIOUS)
+
+
+def _start(want: Want, have: Have, link: Link, previous):
+    """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
+    kept = [path for path in _list_drop_ins(want) if os.path.exists(path + PREVIOUS)]
+    try:
+        unit_start.run("start", want["unit"], _log(want))
+        link.client = _reconnect(want)
+    except (RuntimeError, OSError, redis_server.WrongPassword) as error:
+        if previous is None:
+            raise
+        changed = [path for path in kept if os.path.getmtime(path) > have["unit"]["started"]]
+        raise RuntimeError(f"{error}\n{_roll_back(want, previous, changed)}") from error
+    for path in kept:
+        os.unlink(path + PREVIOUS)
+
+
+def _roll_back(want: Want, previous, drop_ins) -> str:
+    """Restore the previous files, start the Sentinel, and return a message with the outcome."""
+    try:
+        systemd.do("stop", want["unit"])
+        files.write({**want["conf"], "content": previous})
+        for path in drop_ins:
+            os.replace(path + PREVIOUS, path)
+        systemd.do("daemon-reload")
+        unit_start.run("start", want["unit"], conf.log_file(previous))
+    except (RuntimeError, OSError) as error:
+        return f"[SENTINEL_ROLLBACK_FAILED] The Sentinel does not start on its previous configuration either: {error}"
+    return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."
+
+
 def _restart(step: Step, want: Want, have: Have, link: Link):
     """Stop, edit, start, and wait until it has its quorum again. A file that does not start is put back."""
     client, unit = link.client, step["unit"]
     quorate = [name for name in have["monitors"] if not quorum(client, name)]
     client.execute_command("SENTINEL", "FLUSHCONFIG")
     systemd.do("stop", unit)
-    before = _edit(want, have)
     try:
-        unit_start.run("start", unit, _log(want))
-    except RuntimeError:
-        systemd.do("stop", unit)
-        files.write({**want["conf"], "content": before})
+        previous = _edit(want, have)
+    except OSError:
         systemd.do("start", unit)
         raise
-    link.client = _reconnect(want)
+    _start(want, have, link, previous)
     until = time.monotonic() + 20
     while any(quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:

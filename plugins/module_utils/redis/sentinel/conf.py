@@ -114,6 +114,12 @@ def read(text):
     return found
 
 
+def get_primary(monitor):
+    """Return the endpoint of a monitor's primary, from SENTINEL MASTER or read(); '' if the monitor is incomplete."""
+    address, port = monitor.get("ip") or monitor.get("address"), str(monitor.get("port"))
+    return Endpoint(address, int(port)).key() if address and port.isdigit() else ""
+
+
 def _accepted(rules):
     return [rule[1:] if rule[0] == "#" else digest(rule[1:]) for rule in rules if rule[:1] in ("#", ">")]
 

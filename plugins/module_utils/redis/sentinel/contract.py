@@ -12,7 +12,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 class Watched(typing.TypedDict):
     """A deployment, as a Sentinel has it."""
 
+    # The monitor name, which is the key of all observations.
     name: str
+    deployment: str
     mode: str
     quorum: int
     # with which it logs in to the instances, and with which the toolkit does
@@ -41,6 +43,9 @@ class Want(typing.TypedDict):
     check: bool
     forget: bool
     playing: list[str]
+    failed_hosts: list[str]
+    # {name, endpoint}: a monitor of that name is removed if that endpoint is its primary.
+    retired: list[dict[str, str]]
 
 
 class Have(typing.TypedDict):
@@ -73,6 +78,8 @@ class Have(typing.TypedDict):
     primaries: dict[str, str]
     blocked: dict[str, str]
     unknown: dict[str, str]
+    # Replica endpoints of each monitor that neither the inventory nor the primary lists.
+    stale: dict[str, list[str]]
     no_password: list[str]
     users: dict[str, str]
     users_running: dict[str, str]

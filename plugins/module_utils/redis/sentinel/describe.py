@@ -4,7 +4,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files, se
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USERS
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import PASSWORD, strangers
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
+    PASSWORD,
+    list_unmanaged,
+    strangers,
+)
 
 UNKNOWN_MEMBER = {
     "replica": "[SENTINEL_UNKNOWN_REPLICA] the Sentinel knows a replica",
@@ -84,7 +88,10 @@ def forgets(steps: list[Step]) -> bool:
 
 def notes(want: Want, have: Have) -> list[str]:
     """Return what Sentinel knows and the inventory lacks, and what it cannot have; reported, not touched."""
-    found = []
+    found = [
+        f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
+        for name in list_unmanaged(want, have)
+    ]
     version = have["running_version"] or have["version"]
     if not conf.live(version):
         found += [

@@ -1,25 +1,29 @@
 """Whether a Sentinel is what the inventory says, and whether it is well. Reads only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want, Watched
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import notes
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import needed, plan
 
 FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSError, RuntimeError)
 
 
 def drift(want: Want) -> dict:
-    """Return {differs, notes, health}; planning errors are reported by phase `change`."""
+    """Return {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors."""
     try:
         have = redis_sentinel_state.observe(want, redis_server.Link())
         moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
-        differs = bool(plan(want, have) or have["blocked"] or moves)
-        health = redis_health.of_sentinel(want, have)
+        monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
+        may_reset = any(_has_moving_replica(have, each) for each in monitored)
+        differs = bool(_plan_guarded(want, have) or have["blocked"] or moves or may_reset)
+        health = key_by_deployment(want, redis_health.of_sentinel(want, have))
         return {
             "differs": differs,
             "notes": notes(want, have),
@@ -27,10 +31,16 @@ def drift(want: Want) -> dict:
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or moves,
             "tls": "tls-port" in have["settings"],
-            "watches": sorted(have["monitors"]),
+            "watches": sorted(each["deployment"] for each in monitored),
+            "running": have["running_version"] is not None,
+            "tls_port": "".join(have["settings"].get("tls-port", [])),
+            "announced": [have["own"]["announce-ip"], have["own"]["announce-port"]],
+            "accepts_login": conf.digest(want["password"]) in have["passwords"],
+            "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
         }
-    except FAILURES:
-        return {"differs": True, "notes": [], **certificate.without_connection(want["certificate"])}
+    except FAILURES as error:
+        wrong = list(error.args) if isinstance(error, Refused) else []
+        return {"differs": True, "notes": [], "wrong": wrong, **certificate.without_connection(want["certificate"])}
 
 
 def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
@@ -39,4 +49,35 @@ def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
     names = sorted({*needed(want, have), *have["blocked"]})
     if names:
         redis_sentinel_state.settle(want, have, names)
-    return have, plan(want, have)
+    return have, _plan_guarded(want, have)
+
+
+def _plan_guarded(want: Want, have: Have) -> list[Step]:
+    steps = plan(want, have)
+    safety.guard(steps, STEP_HAZARDS, want, have)
+    return steps
+
+
+def _has_moving_replica(have: Have, each: Watched) -> bool:
+    """Whether the Sentinel lists an unknown replica in place of a declared one, and so may need a reset in this run."""
+    unknown = redis_sentinel_state.list_unknown_replicas(have, each)
+    return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
+
+
+def key_by_deployment(want: Want, by_monitor: dict) -> dict:
+    """Return a mapping with deployment names instead of monitor names as its keys."""
+    return {each["deployment"]: by_monitor[each["name"]] for each in want["deployments"] if each["name"] in by_monitor}
+
+
+def _summarize_monitor(have: Have, each: Watched) -> dict:
+    """Return the state from which the controller predicts whether this Sentinel can perform a switchover."""
+    name, monitor = each["name"], have["monitors"][each["name"]]
+    lost = have["lost"].get(name, {}).get("replica", [])
+    # The Sentinels' own ACL user outlives the run that enables the default user again.
+    keeps_user = bool(monitor.get("auth-user")) and "auth-user" not in each["settings"]
+    return {
+        "primary": conf.get_primary(monitor),
+        "replicas": [endpoint for endpoint in have["knows"].get(name, {}).get("replica", []) if endpoint not in lost],
+        "has_quorum": have["quorum"].get(name) == "",
+        "has_credentials": monitor.get("auth-pass") == each["auth_pass"] or keeps_user,
+    }

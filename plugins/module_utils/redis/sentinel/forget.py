@@ -6,8 +6,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 
 
-def forget(client, name, expected_replicas, expected_sentinels, seconds=30):
-    """Reset what a Sentinel knows of a deployment, then wait until it knows again what is expected and nothing else.
+def forget(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
+    """Reset a monitor, then wait until it reaches the expected members and lists no `unwanted` endpoint.
 
     `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Go from one Sentinel
     to the next: one that was just reset knows nobody to agree with. Raises RuntimeError where a failover is in progress
@@ -22,7 +22,7 @@ def forget(client, name, expected_replicas, expected_sentinels, seconds=30):
     client.execute_command("SENTINEL", "RESET", name)
     until = time.monotonic() + seconds
     while True:
-        wrong = _wrong(client, name, before["endpoint"], expected_replicas, expected_sentinels)
+        wrong = _wrong(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
         if not wrong:
             return
         if time.monotonic() > until:
@@ -36,7 +36,7 @@ def _master(client, name):
     return {"endpoint": redis_sentinel_state.endpoint_of_reply(reported), "trouble": trouble}
 
 
-def _wrong(client, name, primary, replicas, sentinels):
+def _wrong(client, name, primary, replicas, sentinels, unwanted):
     reported = _master(client, name)
     wrong = [f"finds the primary {', '.join(reported['trouble'])}"] if reported["trouble"] else []
     if reported["endpoint"] != primary:
@@ -49,5 +49,5 @@ def _wrong(client, name, primary, replicas, sentinels):
             if not {"s_down", "o_down", "disconnected"} & set(each["flags"].split(",")):
                 usable.add(redis_sentinel_state.endpoint_of_reply(each))
         wrong += [f"does not reach the {kind} {endpoint}" for endpoint in sorted(set(expected) - usable)]
-        wrong += [f"still knows the {kind} {endpoint}" for endpoint in sorted(found - set(expected))]
+        wrong += [f"still knows the {kind} {endpoint}" for endpoint in sorted(found & set(unwanted))]
     return wrong

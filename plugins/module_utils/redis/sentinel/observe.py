@@ -8,11 +8,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import tex
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import shadow as redis_shadow
+from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
+from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Want, Watched
 
@@ -55,6 +56,7 @@ def observe(want: Want, link: Link) -> Have:
         "primaries": {each["name"]: each["initial"] for each in want["deployments"]},
         "blocked": {},
         "unknown": {},
+        "stale": {},
         "no_password": redis_users.missing(want["users"]),
         "users": {},
         "users_running": {},
@@ -69,9 +71,41 @@ def observe(want: Want, link: Link) -> Have:
         have["unread"] = certificate.unread(want["certificate"], have["unit"]["started"])
     if have["unit"]["active"] in ("active", "reloading") and have["version"]:
         _observe_sentinel(want, have, reported, link)
+        have["stale"] = {each["name"]: _find_stale_replicas(want, have, each) for each in want["deployments"]}
+    elif have["first"]:
+        # The package's example monitor is replaced with its file.
+        have["monitors"] = {}
     if have["version"] and conf.live(have["running_version"] or have["version"]):
         _observe_users(want, have, link)
     return have
+
+
+def list_unknown_replicas(have: Have, each: Watched) -> list[str]:
+    """Return the replicas that the Sentinel lists under an endpoint that no instance is configured to announce."""
+    declared = {*map(redis_topology.endpoint_of, each["nodes"]), *redis_tls.doors_of(each["nodes"])}
+    return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
+
+
+def _find_stale_replicas(want: Want, have: Have, each: Watched) -> list[str]:
+    """Return the unknown replicas that a reset would remove, unless a reset would lose track of a member."""
+    name, unknown = each["name"], list_unknown_replicas(have, each)
+    if not unknown or have["flags"][name] != ["master"] or have["quorum"][name]:
+        return []
+    seen = observe_members(want, each)
+    primary = conf.get_primary(have["monitors"][name])
+    state = seen["nodes"].get(primary)
+    if not state or state.get("role") != "primary":
+        return []
+    stale = [endpoint for endpoint in unknown if endpoint not in state["replicas"]]
+    # A reset also forgets members that are down. That is acceptable only if a stale entry could be promoted.
+    is_complete = {*seen["nodes"]} <= {primary, *state["replicas"]}
+    return stale if is_complete or {*stale} - {*have["lost"][name]["replica"]} else []
+
+
+def observe_members(want: Want, each: Watched) -> View:
+    """Query all instances and Sentinels of a monitored deployment."""
+    deployment: Deployment = {"name": each["name"], "me": None, "nodes": each["nodes"], "sentinels": each["sentinels"]}
+    return redis_topology.view(deployment, [each["password"]], want["password"])
 
 
 def _observe_users(want: Want, have: Have, link: Link):

@@ -21,6 +21,7 @@ SENTINEL = {
         "required": True,
         "options": {
             "name": {"type": "str", "required": True},
+            "deployment": {"type": "str", "required": True},
             "mode": {"type": "str", "required": True},
             "quorum": {"type": "int", "required": True},
             "auth_pass": {"type": "str", "required": True, "no_log": True},
@@ -31,6 +32,7 @@ SENTINEL = {
             "sentinels": ENDPOINTS,
         },
     },
+    "retired": {"type": "list", "elements": "dict", "default": []},
     "certificate": {"type": "dict", "default": {}},
     "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
 }
@@ -40,6 +42,7 @@ def wanted(params, phase, check=False) -> Want:
     """Return what is wanted of the Sentinel in a phase; `observe` only looks."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
+        "failed_hosts": [],
         **params,
         "conf": conf,
         "certificate": certificate.of_phase(params["certificate"], phase in ("observe", "change")),

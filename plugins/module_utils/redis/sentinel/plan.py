@@ -22,13 +22,39 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.refused import refuse
 
 # To TLS and back they `move` one after the other: clients are answered all the while.
-PHASES = ("change", "rotate", "move", "restart", "finish", "forget")
+PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
 PASSWORD = "requirepass"
 
 
 def plan(want: Want, have: Have) -> list[Step]:
     """Return the steps, in order. Empty means that all is as it should be."""
     refuse(want, have)
+    steps = _plan_steps(want, have)
+    if not has_failed_member(want):
+        return steps
+    # After a failure, only the monitors of unaffected deployments change. They may need the Sentinel to be started.
+    unaffected = _list_unaffected(want)
+    may_start = bool(unaffected) and have["running_version"] is None
+    return [
+        step
+        for step in steps
+        if (step["name"] in unaffected if step["do"] in ("monitor", "unmonitor", "set") else may_start)
+    ]
+
+
+def has_failed_member(want: Want) -> bool:
+    """Whether a monitored instance or another Sentinel has failed in this run."""
+    members = (member for each in want["deployments"] for member in each["nodes"] + each["sentinels"])
+    return bool(want["failed_hosts"]) and any(member["host"] in want["failed_hosts"] for member in members)
+
+
+def _list_unaffected(want: Want) -> list[str]:
+    """Return the monitors without an instance that has failed in this run."""
+    failed = want["failed_hosts"]
+    return [each["name"] for each in want["deployments"] if not any(node["host"] in failed for node in each["nodes"])]
+
+
+def _plan_steps(want: Want, have: Have) -> list[Step]:
     text = want["conf"]["content"]
     wanted = conf.read(conf.known_to(text, have["running_version"] or have["version"]))
     steps = [_step("make password", name=name) for name in have["no_password"]] + _files(want, have)
@@ -41,7 +67,8 @@ def plan(want: Want, have: Have) -> list[Step]:
     if have["running_version"] is None:
         start = [_step("start", unit=want["unit"])]
         if have["first"]:
-            monitors = [_monitor(each, have) for each in want["deployments"] if _may_add(each["name"], have)]
+            names = [name for name in _list_unaffected(want) if _may_add(name, have)]
+            monitors = [_monitor(each, have) for each in want["deployments"] if each["name"] in names]
             steps.append(_step("write", path=want["conf"]["path"], monitors=monitors))
             return steps + start + enable + _users(want, have)
         edit = [_step("edit", path=want["conf"]["path"], why=why)] if why else _attributes(want, have)
@@ -50,13 +77,13 @@ def plan(want: Want, have: Have) -> list[Step]:
         phase = "move" if "tls-replication" in at_start else "restart"
         steps.append(_step("restart", phase, unit=want["unit"], why=why))
     steps += _attributes(want, have) + changes + enable + _users(want, have) + _passwords(want, have, wanted)
-    steps += _removed(want, have) + (_forgotten(want, have) if want["forget"] else [])
+    steps += _removed(want, have) + (_forgotten(want, have) if want["forget"] else _plan_resets(have))
     return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
 
 
 def needed(want: Want, have: Have) -> list[str]:
     """Return the deployments whose servers have to be asked before the steps are taken."""
-    names = {each["name"] for each in want["deployments"]}
+    names = _list_unaffected(want)
     steps = plan(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):
         return sorted(names)
@@ -109,6 +136,25 @@ def _forgotten(want: Want, have: Have) -> list[Step]:
         _step("forget", phase="forget", name=name, endpoints=sorted(left["replica"] + left["sentinel"]))
         for name, left in found.items()
         if any(left.values())
+    ]
+
+
+def _plan_resets(have: Have) -> list[Step]:
+    """Remove the previous endpoints of replicas. Promoting a replica that is listed twice breaks the failover."""
+    return [
+        _step("forget", "reset", name=name, endpoints=endpoints)
+        for name, endpoints in have["stale"].items()
+        if endpoints and name not in have["blocked"]
+    ]
+
+
+def list_unmanaged(want: Want, have: Have) -> list[str]:
+    """Return the monitors that belong to no deployment of the inventory. They are never changed or removed."""
+    wanted = [each["name"] for each in want["deployments"]]
+    return [
+        name
+        for name, monitor in have["monitors"].items()
+        if name not in wanted and {"name": name, "endpoint": conf.get_primary(monitor)} not in want["retired"]
     ]
 
 
@@ -193,7 +239,7 @@ def _settings(each: Watched) -> dict[str, str]:
 
 def _changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
     """Return what is set by SENTINEL REMOVE, CONFIG SET, MONITOR and SET, names before the monitors that need them."""
-    stay = {*have["blocked"], *[each["name"] for each in want["deployments"]]}
+    stay = {*have["blocked"], *list_unmanaged(want, have), *[each["name"] for each in want["deployments"]]}
     steps = [_step("unmonitor", name=name) for name in have["monitors"] if name not in stay]
     own = {
         option: value
@@ -204,7 +250,7 @@ def _changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
         steps.append(_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
     for each in want["deployments"]:
         there = have["monitors"].get(each["name"])
-        moved = "tls-replication" not in at_start and redis_tls.is_other_door(each["nodes"], there)
+        moved = "tls-replication" not in at_start and conf.get_primary(there or {}) in redis_tls.doors_of(each["nodes"])
         if moved and _may_add(each["name"], have):
             steps.append(_step("unmonitor", name=each["name"]))
             there = None

@@ -35,6 +35,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
 
 # Seconds.
 AGREE, IN_SYNC = 10, 60
+# Limits the wait for Sentinel, whose failover-timeout can be arbitrarily long.
+FAILOVER_TIMEOUT_SECONDS = 300
 
 
 def switch(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
@@ -62,7 +64,7 @@ def take(servers, steps: list[Step], have: Have, report):
         end = (
             f"[SWITCHOVER_PRIMARY_CHANGED] {names.get(run.new, run.new)} is primary now"
             if run.new
-            else "[SWITCHOVER_PRIMARY_UNCHANGED] everything is as before"
+            else "[SWITCHOVER_PRIMARY_UNCHANGED] the primary has not changed"
         )
         raise Failed("; ".join([with_default("[SWITCHOVER_FAILED]", error), *left, end])) from error
     return run.new or have["primary"]
@@ -77,13 +79,14 @@ class Run(TemporaryChanges):
         self.took: typing.Optional[float] = None
         self.promoted: typing.Optional[str] = None
         self.waiting: dict = {}
+        self.failover_deadline = 0.0
         self.early: typing.Optional[str] = None
 
     # -- another primary
 
     def fail_over(self, step):
-        self.waiting = step
-        self.servers.sentinel(step["by"], "FAILOVER", self.servers.deployment["name"])
+        self.waiting, self.failover_deadline = step, time.monotonic() + FAILOVER_TIMEOUT_SECONDS
+        self.servers.sentinel(step["by"], "FAILOVER", redis_topology.monitor_name(self.servers.deployment))
         self._outcome()
         if not self.new:
             raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel gave the failover up, and its log says why")
@@ -116,6 +119,11 @@ class Run(TemporaryChanges):
             if reported not in (None, self.old) and self._is_primary(reported):
                 self.new, self.waiting = reported, {}
                 return
+            if time.monotonic() > self.failover_deadline:
+                raise Failed(
+                    f"[SWITCHOVER_FAILOVER_TIMEOUT] the failover is still in progress after {FAILOVER_TIMEOUT_SECONDS} "
+                    f"s; see the Sentinel log on {self.servers.sentinels[by]}"
+                )
             if self.paused and time.monotonic() - renewed > 20:
                 renewed = time.monotonic()
                 self.servers.command(self.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")

@@ -7,13 +7,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
-    LAG,
-    PING,
-    REPLICAS,
-    NotYet,
-    plan,
-)
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import guarded_plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import LAG, PING, REPLICAS, NotYet
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
@@ -35,7 +30,7 @@ class Servers:
         while True:
             have = self.observe()
             try:
-                return have, plan({"deployment": self.deployment, "target": target}, have)
+                return have, guarded_plan({"deployment": self.deployment, "target": target}, have)
             except NotYet:
                 if time.monotonic() > until:
                     raise
@@ -83,16 +78,18 @@ class Servers:
 
     def reported_primary(self, endpoint):
         """Return the primary that this Sentinel names to clients: the new one as soon as it knows of its promotion."""
-        address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", self.deployment["name"])
+        address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.monitor_name(self.deployment))
         return redis_topology.endpoint_key(*address) if address else None
 
     def master(self, endpoint):
-        state = pairs(self.sentinel(endpoint, "MASTER", self.deployment["name"]))
+        state = pairs(self.sentinel(endpoint, "MASTER", redis_topology.monitor_name(self.deployment)))
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
     def replicas_known_to(self, endpoint):
         """Return {endpoint: {priority, age, flags}} of the replicas a Sentinel knows; its news are `age` ms old."""
-        known = [pairs(each) for each in self.sentinel(endpoint, "REPLICAS", self.deployment["name"])]
+        known = [
+            pairs(each) for each in self.sentinel(endpoint, "REPLICAS", redis_topology.monitor_name(self.deployment))
+        ]
         return {
             redis_topology.endpoint_key(each["ip"], each["port"]): {
                 "priority": int(each["slave-priority"]),
@@ -123,7 +120,7 @@ class Servers:
     def _prospect(self, endpoint):
         """Return what a Sentinel would make of a failover: an empty `quorum` is a good one."""
         try:
-            self.sentinel(endpoint, "CKQUORUM", self.deployment["name"])
+            self.sentinel(endpoint, "CKQUORUM", redis_topology.monitor_name(self.deployment))
             quorum = ""
         except redis_server.RedisError as error:
             quorum = str(error)

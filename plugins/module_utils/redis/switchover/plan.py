@@ -30,7 +30,7 @@ def plan(want: Want, have: Have) -> list[Step]:
     if primary is None or primary not in hosts or not have["settled"]:
         why = with_default("[REDIS_PRIMARY_UNKNOWN]", have["why"])
         raise Refused(why if have["settled"] else f"{why}; run again when it is over")
-    steps = _leftovers(deployment, have, primary)
+    steps = _leftovers(have, primary)
     # one that was left paused is no longer in line
     strayed = {step["endpoint"] for step in steps if step["do"] in ("follow", "restore")} - {primary}
     if strayed:
@@ -58,33 +58,20 @@ def plan(want: Want, have: Have) -> list[Step]:
     return steps + _by_hand(deployment, best, have, primary)
 
 
-def _leftovers(deployment: Deployment, have: Have, primary: str) -> list[Step]:
+def _leftovers(have: Have, primary: str) -> list[Step]:
     """Return the steps that finish what an interrupted run began."""
     steps: list[Step] = []
     for endpoint, state in have["nodes"].items():
         if not state["answers"]:
             continue
         if endpoint != primary and have["nodes"][primary]["answers"] and state["of"] != primary:
-            steps += _follow_again(deployment, have, endpoint, primary)
+            steps.append({"do": "follow", "endpoint": endpoint, "of": primary})
         if state["priority"] >= MARK:
             steps.append({"do": "lower", "endpoint": endpoint, "to": state["priority"] % MARK})
         for name, value in state["settings"].items():
             if value >= MARK:
                 steps.append({"do": "restore", "endpoint": endpoint, "setting": name, "to": value % MARK})
     return steps
-
-
-def _follow_again(deployment: Deployment, have: Have, endpoint, primary: str) -> list[Step]:
-    """What a switchover left shares the primary's history and is not ahead of it; any other is not ours to empty."""
-    state, primary_state = have["nodes"][endpoint], have["nodes"][primary]
-    shared = set(state["history"]) & set(primary_state["history"]) - {None, "0" * 40}
-    if shared and state["offset"] <= primary_state["offset"]:
-        return [{"do": "follow", "endpoint": endpoint, "of": primary}]
-    hosts = redis_topology.names(deployment)
-    raise Refused(
-        f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold writes "
-        "of its own; playbooks/site.yml joins an instance"
-    )
 
 
 def _rank(state):

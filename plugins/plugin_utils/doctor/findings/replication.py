@@ -2,7 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text, size
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key, monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, seconds_text, word
 
 
@@ -40,7 +40,7 @@ def _deployment(case, name, deployment):
         if modes.of_deployment(deployment).has_sentinels and deployment["sentinels"]:
             # the host of the finding may run none
             address, _sep, port = deployment["sentinels"][0]["endpoint"].rpartition(" ")
-            fix = cli({"addresses": [address], "port": int(port)}, f"sentinel master {word(name)}")
+            fix = cli({"addresses": [address], "port": int(port)}, f"sentinel master {word(monitor_name(deployment))}")
         yield case.found("replication-no-primary", observed[0], f"No instance of {name} is primary.", parts, fix)
     if one_primary and len(masters) > 1:
         with_replicas = [host for host in masters if found[host].get("connected_slaves")]

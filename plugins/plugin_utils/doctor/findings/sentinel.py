@@ -2,6 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import monitor_name
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import infos
 
@@ -10,10 +11,10 @@ LEAST = 3
 
 def judge(case):
     """Yield findings."""
-    for name, deployment in case.want["deployments"].items():
+    for deployment in case.want["deployments"].values():
         ends = {each["host"]: each for each in deployment["sentinels"] if each["host"] in case.evidence}
         if modes.of_deployment(deployment).has_sentinels and ends:
-            yield from _deployment(case, name, deployment, ends)
+            yield from _deployment(case, monitor_name(deployment), deployment, ends)
     for host, want, state in case.having("sentinel"):
         if state.get("tilt"):
             fix = cli(want, "info sentinel")
@@ -108,7 +109,7 @@ def _others(case, host, state, deployment, hosts):
     ends = {each["endpoint"]: each["host"] for each in deployment["sentinels"]}
     stale = [f"replica {endpoint}" for endpoint in state["replicas"] if endpoint not in hosts]
     stale += [f"Sentinel {endpoint}" for endpoint in state["sentinels"] if endpoint not in ends]
-    name = deployment["name"]
+    name = monitor_name(deployment)
     if stale:
         fix = cli(server, f"sentinel reset {word(name)}")
         text = "The Sentinel knows what the inventory lacks, and counts it in."

@@ -264,8 +264,7 @@ __redis_deployment_changes: >-
   {{ redis_deployment in __redis_changed | map('extract', hostvars) | map(attribute='redis_deployment') }}
 __redis_settles: "{{ __redis_restarting != [] or (__redis_is_linked and __redis_deployment_changes) or __redis_cluster_differs }}"
 
-# -- rolling restarts: hosts with something that waits for one (a verb names them itself), each one's turn, and whether an
-# instance of the deployment that went before has failed
+# -- rolling restarts: hosts with something that waits for one (a verb names them itself), and the batch of each
 __redis_pending: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_configured.pending', 'defined')
      | rejectattr('__redis_configured.pending', 'equalto', []) | map(attribute='inventory_hostname') | list }}
@@ -273,6 +272,10 @@ __redis_restarting: "{{ __redis_pending if redis_restart_policy == 'rolling' els
 # where a restart is only reported, a server may still listen where it did
 __redis_proven_at: "{{ ansible_play_hosts | difference([] if redis_restart_policy == 'rolling' else __redis_pending) }}"
 __redis_batches: "{{ __redis_restarting | cistern.core.redis_batches(hostvars) }}"
-__redis_has_failed_before: >-
-  {{ ansible_play_hosts_all | difference(ansible_play_hosts) | intersect(__redis_restarting) | map('extract', hostvars)
-     | selectattr('redis_deployment', 'equalto', redis_deployment) | list != [] }}
+
+# -- A deployment stops changing once a member has failed, in any play. A host that was down from the start does not count.
+__redis_failed_hosts: >-
+  {{ ansible_play_hosts_all | difference(ansible_play_hosts) | difference(__redis_due.due.unreachable | default([])) }}
+__redis_halted_deployments: >-
+  {{ __redis_failed_hosts | map('extract', hostvars) | selectattr('redis_deployment', 'defined') | map(attribute='redis_deployment') | list }}
+__redis_is_halted: "{{ redis_deployment in __redis_halted_deployments }}"

@@ -6,6 +6,8 @@ __redis_sentinel_here: "{{ __redis_check.sentinels[inventory_hostname] }}"
 __redis_sentinel_deployments: "{{ __redis_sentinel_here.deployments | map('extract', __redis_deployments) | list }}"
 # where the others find it; how far TLS is introduced, the machines have said
 __redis_sentinel_me: "{{ __redis_sentinel_deployments[0].sentinels | selectattr('host', 'equalto', inventory_hostname) | first }}"
+__redis_monitor_names: >-
+  {{ (__redis_check.deployments.values() | list + __redis_check.leaving.instances.values() | list) | map(attribute='monitor') | unique }}
 
 # -- sentinel.conf
 __redis_sentinel_settings: "{{ __redis_sentinel_computed | combine(__redis_sentinel_tls_settings if __redis_sentinel_speaks_tls else {}) }}"
@@ -125,4 +127,6 @@ __redis_sentinel_args:
     client-reconfig-script: "{{ '' if redis_sentinel_reconfig_script == '' else __redis_sentinel_hook_files[1].path }}"
   deployments: "{{ __redis_sentinel_deployments }}"
   me: "{{ __redis_sentinel_here.address }} {{ __redis_sentinel_here.port }}"
+  declared: "{{ __redis_deployments }}"
+  leaving: "{{ __redis_check.leaving.instances }}"
   monitor_baseline: "{{ __redis_monitor_baseline }}"

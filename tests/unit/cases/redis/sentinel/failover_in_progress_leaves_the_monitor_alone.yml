@@ -6,3 +6,5 @@ have:
   own: {resolve-hostnames: 'yes'}
 steps:
   - [SENTINEL_SET_CONFIG, [resolve-hostnames, 'yes', 'no']]
+notes:
+  - [SENTINEL_UNMANAGED_MONITOR, old]

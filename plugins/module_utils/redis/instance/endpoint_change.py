@@ -1,0 +1,65 @@
+"""Changes to the endpoint that a replicated instance announces.
+
+A replica sends its address and port only when it connects (REPLCONF). Until it reconnects, the primary keeps listing
+the previous endpoint, and Sentinels discover replicas from that list.
+"""
+
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+
+LISTENER_DIRECTIVES = ("bind", "port", "tls-port")
+RECONNECT_TIMEOUT_SECONDS = 120
+
+
+def plan_reconnect(want: Want, have: Have) -> list[Step]:
+    """Return the step that reconnects a replica which its primary lists under another endpoint."""
+    if not have["decision"]:
+        return []
+    state, seen, decision = have["state"], have["seen"], have["decision"]
+    if not (state and seen and decision.primary) or state["of"] != decision.primary:
+        return []
+    listed = {*seen["nodes"][decision.primary].get("replicas", [])}
+    is_mislisted = state["link"] and want["deployment"]["me"] not in listed and listed - {*seen["nodes"]}
+    if not is_mislisted or _listens_after_restart(want["immutable"], have):
+        return []
+    return [{"do": "reconnect", "of": decision.primary}]
+
+
+def _listens_after_restart(immutable, have: Have) -> bool:
+    running = have["running"] or have["wanted"]
+    return any(running.get(name) != have["wanted"].get(name) for name in LISTENER_DIRECTIVES if name in immutable)
+
+
+def reconnect(step: Step, want: Want, have: Have, client):
+    """Close the replication link and wait until the primary lists this replica. Raises TimeoutError."""
+    nodes, me = want["deployment"]["nodes"], want["deployment"]["me"]
+    primary = next(node for node in nodes if topology.endpoint_of(node) == step["of"])
+    client.execute_command("CLIENT", "KILL", "TYPE", "master")
+    deadline = time.monotonic() + RECONNECT_TIMEOUT_SECONDS
+    while me not in topology.observe_node(primary, have["passwords"]).get("replicas", []):
+        if time.monotonic() > deadline:
+            raise TimeoutError(
+                f"[REDIS_RECONNECT_TIMEOUT] {primary['host']} does not list a replica at {me} after "
+                f"{RECONNECT_TIMEOUT_SECONDS} s; see the replica's log"
+            )
+        time.sleep(0.1)
+
+
+def summarize(have: Have, steps: list[Step], immutable) -> dict:
+    """Return the state that plugin_utils/redis/rollout.py evaluates; empty unless the instance is replicated."""
+    state, seen, settings = have["state"], have["seen"], have["running"] or have["on_disk"] or {}
+    if not seen:
+        return {}
+    return {
+        "running": bool(state),
+        "is_primary": state["role"] == "primary" if state else have["replicaof"] == "",
+        "announced": [settings.get("replica-announce-ip"), settings.get("replica-announce-port")],
+        "restarts": any(step["do"] == "report" for step in steps),
+        "listens_after_restart": _listens_after_restart(immutable, have),
+        "wanted_priority": int(have["wanted"]["replica-priority"]),
+        "priorities": {endpoint: each["priority"] for endpoint, each in seen["nodes"].items() if each["answers"]},
+        "replicas": state["replicas"] if state else [],
+        "elected": [each["primary"] for each in seen["sentinels"].values() if each["primary"]],
+    }

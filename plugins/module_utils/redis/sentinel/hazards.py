@@ -1,0 +1,48 @@
+"""The data-safety classification of the steps in sentinel/plan.py."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_unmanaged
+
+
+def _assess_second_monitor(step: Step, want: Want, have: Have):
+    """Two monitors of the same servers fail over independently, and each demotes the other's primary."""
+    if step["name"] in have["monitors"]:
+        return
+    for name in list_unmanaged(want, have):
+        servers = {conf.get_primary(have["monitors"][name]), *have["knows"].get(name, {}).get("replica", [])}
+        if servers.intersection(have["expected"][step["name"]]["replica"]):
+            yield Risk(
+                f"[SENTINEL_MONITOR_NAME_CONFLICT] Sentinel already monitors the servers of {step['name']} as {name}. "
+                "A second monitor would cause conflicting failovers.",
+                f"Set redis_sentinel_master_name: {name}. If no client uses that name, you can instead run "
+                f"`SENTINEL REMOVE {name}` on every Sentinel.",
+            )
+
+
+_CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
+
+STEP_HAZARDS = {
+    "monitor": Hazard(Effect.DESTROYS_DATA, _assess_second_monitor),
+    "unmonitor": Hazard(Effect.BLOCKS_WRITES, safeguard="Only monitors of the inventory's deployments are removed."),
+    "set": Hazard(Effect.BLOCKS_WRITES, safeguard="New credentials are tested on the primary first."),
+    "restart": Hazard(Effect.BLOCKS_WRITES, safeguard="Sentinels restart one at a time and roll back on failure."),
+    "forget": Hazard(Effect.BLOCKS_WRITES, safeguard="Sentinels are reset one at a time while the primary is up."),
+    "accept only": _CHANGES_ACCESS,
+    "user": _CHANGES_ACCESS,
+    "remove user": _CHANGES_ACCESS,
+    "accept": HARMLESS,
+    "set own": HARMLESS,
+    "flush": HARMLESS,
+    "edit": HARMLESS,
+    "write": HARMLESS,
+    "remove": HARMLESS,
+    "attributes": HARMLESS,
+    "make password": HARMLESS,
+    "certificate": HARMLESS,
+    "client certificate": HARMLESS,
+    "reload units": HARMLESS,
+    "enable": HARMLESS,
+    "start": HARMLESS,
+}

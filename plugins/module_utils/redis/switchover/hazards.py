@@ -1,0 +1,59 @@
+"""The data-safety classification of the steps in switchover/plan.py."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk, guard
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan
+
+
+def guarded_plan(want: Want, have: Have) -> list[Step]:
+    """Return the plan, or raise Refused. A switchover never discards writes, so it accepts no confirmation."""
+    steps = plan(want, have)
+    guard(steps, STEP_HAZARDS, want, have)
+    return steps
+
+
+def _assess_follow(step: Step, want: Want, have: Have):
+    endpoint, primary = step["endpoint"], str(have["primary"])
+    state, source = have["nodes"][endpoint], have["nodes"][primary]
+    if primary in (endpoint, state["of"]):
+        return
+    is_related = set(state["history"]) & set(source["history"]) - {None, "0" * 40}
+    # Under Sentinel, hello messages advance the offset of every primary, and Sentinel demotes the instance anyway.
+    has_forked = not modes.of_deployment(want["deployment"]).has_sentinels and _has_writes_after_fork(state, source)
+    if not is_related or state["offset"] > source["offset"] or has_forked:
+        hosts = topology.names(want["deployment"])
+        yield Risk(
+            f"[SWITCHOVER_INSTANCE_DIVERGED] {hosts[endpoint]} is not a replica of {hosts[primary]} and may hold "
+            "writes of its own.",
+            "Run playbooks/redis.yml first, which reports what attaching it would discard.",
+        )
+
+
+def _has_writes_after_fork(state: NodeState, source: NodeState) -> bool:
+    """`shared` (second_repl_offset) of the promoted server is the first offset at which the histories differ."""
+    if state["history"][0] == source["history"][0]:
+        return False
+    forks = [
+        one["shared"] for one, other in ((state, source), (source, state)) if one["history"][1] in other["history"]
+    ]
+    return state["offset"] >= min(forks, default=0)
+
+
+_PROMOTES = Hazard(Effect.DESTROYS_DATA, safeguard="Writes are stopped, and every candidate has caught up.")
+
+STEP_HAZARDS = {
+    "follow": Hazard(Effect.DESTROYS_DATA, _assess_follow),
+    "fail over": _PROMOTES,
+    "promote": _PROMOTES,
+    "pause": Hazard(Effect.BLOCKS_WRITES, safeguard="The server ends the pause after a timeout."),
+    "catch up": Hazard(Effect.BLOCKS_WRITES, safeguard="The server ends the extended pause after a timeout."),
+    "close": Hazard(Effect.BLOCKS_WRITES, safeguard="The rollback or the next run restores min-replicas-to-write."),
+    "prefer": HARMLESS,
+    "lower": HARMLESS,
+    "restore": HARMLESS,
+    "resume": HARMLESS,
+    "wait_priorities": HARMLESS,
+    "wait_in_sync": HARMLESS,
+}

@@ -1,0 +1,163 @@
+"""Find changes to replicated deployments that a run could start but not finish.
+
+A run changes the instances, restarts them, and only then changes the Sentinels. A switchover therefore depends on
+the Sentinels as they were observed. `observed` maps each host of the run to the result of the observe module.
+"""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages, tls
+
+
+def find_obstacles(instances, deployments, observed, left_out=()) -> list[str]:
+    """Return the errors that must stop the run. `left_out` contains the hosts that --limit excludes."""
+    errors = [
+        with_context(host, text)
+        for host, result in observed.items()
+        for text in ((result or {}).get("sentinel") or {}).get("wrong", [])
+    ]
+    variables = {each.name: each.values for each in instances}
+    for name, deployment in deployments.items():
+        if modes.of_deployment(deployment).replicated:
+            rollout = _Rollout(deployment, observed)
+            found = [*rollout.check_sentinels()] or [*rollout.check_moves(left_out), *rollout.check_restarts(variables)]
+            errors += [with_context(f"deployment {name}", text) for text in found]
+    return errors
+
+
+def find_moved_primaries(deployments, observed) -> dict[str, str]:
+    """Return {deployment: host} of the primaries that must move to a new endpoint before their replicas change."""
+    rollouts = {name: _Rollout(deployment, observed) for name, deployment in deployments.items()}
+    return {name: each.primary for name, each in rollouts.items() if each.primary in each.moved}
+
+
+def _list_endpoints(*members) -> set[str]:
+    return {member[key] for member in members for key in ("endpoint", "other") if key in member}
+
+
+def _has_moved(member, state) -> bool:
+    address, port = state["announced"]
+    return bool(address and integer(port, 0)) and endpoint_key(address, port) not in _list_endpoints(member)
+
+
+class _Rollout:
+    """One deployment, with the states of the instances and Sentinels that could be observed, by host."""
+
+    def __init__(self, deployment, observed):
+        self.deployment, self.name = deployment, deployment["name"]
+        self.nodes = {node["host"]: node for node in deployment["nodes"]}
+        self.peers = {each["host"]: each for each in deployment["sentinels"]}
+        self.endpoints = _list_endpoints(*deployment["nodes"])
+        self.results = {host: observed.get(host) or {} for host in [*self.nodes, *self.peers]}
+        instances = {host: self.results[host].get("instance", {}).get("rollout") for host in self.nodes}
+        sentinels = {host: self.results[host].get("sentinel", {}) for host in self.peers}
+        self.instances = {host: state for host, state in instances.items() if state}
+        self.sentinels = {host: state for host, state in sentinels.items() if "monitors" in state}
+        self.moved = [host for host, state in self.instances.items() if _has_moved(self.nodes[host], state)]
+        primaries = {
+            host: (len(state["replicas"]), state["running"])
+            for host, state in self.instances.items()
+            if state["is_primary"]
+            and not self.endpoints.intersection(state["elected"]) - _list_endpoints(self.nodes[host])
+        }
+        self.primary = max(primaries, key=lambda host: primaries[host], default="")
+
+    def check_sentinels(self):
+        """Yield the endpoint changes that running Sentinels cannot follow."""
+        monitoring = [state for state in self.sentinels.values() if self.name in state["monitors"]]
+        elected = {state["monitors"][self.name]["primary"] for state in monitoring if state["running"]}
+        elected |= {endpoint for state in self.instances.values() for endpoint in state["elected"]}
+        elected = elected or {state["monitors"][self.name]["primary"] for state in monitoring}
+        if elected and not elected & self.endpoints:
+            monitor = self.deployment["monitor"]
+            yield (
+                f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the primary of the monitor {monitor} is {min(elected)}, which is "
+                "not in the inventory. To change the primary's address or port, restore the previous value, run "
+                f"playbooks/redis_failover.yml -e redis_failover={self.name}, and change the host as a replica. If the "
+                "monitor belongs to other servers, set another redis_sentinel_master_name. If it is obsolete, run "
+                f"`SENTINEL REMOVE {monitor}` on every Sentinel."
+            )
+        for host, state in self.sentinels.items():
+            ports = {endpoint.split()[1] for endpoint in _list_endpoints(self.peers[host])}
+            # The run would remove the current port from the list of TLS endpoints (module_utils/redis/trust.py).
+            if state["running"] and state["tls"] and state["tls_port"] not in ports:
+                yield (
+                    f"[SENTINEL_TLS_PORT_CHANGED] redis_sentinel_tls_port cannot change from {state['tls_port']} while "
+                    f"the Sentinel on {host} is running. Change it for one host at a time: run "
+                    "`systemctl stop redis-sentinel` there, then rerun the playbook."
+                )
+
+    def check_moves(self, left_out):
+        """Yield the address changes that would leave other members with the previous address."""
+        for host in self.moved:
+            affected = {*self.peers, *(self.nodes if host == self.primary else ())}
+            if missing := sorted(affected.intersection(left_out)):
+                yield (
+                    f"[REDIS_ADDRESS_CHANGE_PARTIAL] the address or port of {host} changes, but --limit excludes "
+                    f"{', '.join(missing)}, which would keep the previous one. Include these hosts."
+                )
+            others_restart = any(state["restarts"] for other, state in self.instances.items() if other != host)
+            is_followed = host == self.primary and len(self.nodes) > 1
+            if self.instances[host]["listens_after_restart"] and (is_followed or others_restart):
+                yield (
+                    f"[REDIS_ADDRESS_CHANGE_NEEDS_RESTART] this Redis version must restart to change the address or "
+                    f"port of {host}. Change one replica per run, with no other restart pending. To change the "
+                    "primary, first make it a replica with playbooks/redis_failover.yml."
+                )
+
+    def check_restarts(self, variables):
+        """Yield the reasons why the switchover before a restart of the primary would fail."""
+        state = self.instances.get(self.primary)
+        if not state or not state["running"] or not self.peers or len(self.nodes) == 1:
+            return
+        own = variables[self.primary]
+        is_forced = own.get("redis_restart") == self.name
+        installed = self.results[self.primary].get("facts", {}).get("packages", {})
+        version = str(own.get("redis_version") or "")
+        is_pending = state["restarts"] or (version and packages.wanted(["redis-server"], installed, version))
+        is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and "redis_restart" not in own
+        if is_forced or (is_pending and is_rolling):
+            remedy = "" if is_forced else " To apply the other changes first, run with -e redis_restart_policy=report."
+            for reason in [*self._check_replicas(state, is_forced), *self._check_coordinators()]:
+                yield with_context(f"restarting the primary {self.primary} requires a switchover", reason + remedy)
+
+    def _check_replicas(self, primary, is_forced):
+        priorities = []
+        for host, node in self.nodes.items():
+            if host == self.primary:
+                continue
+            current = primary["priorities"].get(node["endpoint"])
+            if "instance" in self.results[host] and not is_forced:
+                priorities.append(self.instances.get(host, {}).get("wanted_priority"))
+                continue
+            priorities.append(current)
+            if current is None and not _list_endpoints(node).intersection(primary["replicas"]):
+                yield f"[REDIS_REPLICA_UNREACHABLE] the replica {host} is down. Start it or remove it."
+        if all(priority == 0 for priority in priorities):
+            yield "[SWITCHOVER_NO_CANDIDATE] every replica has replica-priority 0. Raise it on at least one replica."
+
+    def _check_coordinators(self):
+        reasons = {host: self._explain_unusable(host) for host in self.peers}
+        if all(reasons.values()):
+            details = "; ".join(f"the Sentinel on {host} {reason}" for host, reason in reasons.items())
+            yield f"[SWITCHOVER_NO_USABLE_SENTINEL] {details}."
+
+    def _explain_unusable(self, host) -> str:
+        """Return why a Sentinel cannot perform the switchover, or '' if it can or its state is unknown."""
+        state = self.sentinels.get(host)
+        if not state:
+            return "" if self.instances[self.primary]["elected"] else "is unreachable or lacks the monitor"
+        monitor = state["monitors"].get(self.name)
+        if not state["running"] or not monitor:
+            return f"does not monitor {self.deployment['monitor']}" if state["running"] else "is not running"
+        unknown = sorted({*monitor["replicas"]} - self.endpoints)
+        changes_tls = state["tls"] != tls.links(self.deployment["tls"])
+        problems = {
+            "has no quorum": not monitor["has_quorum"],
+            "has a pending password change": not (state["accepts_login"] and monitor["has_credentials"]),
+            "has a pending address, port or TLS change": changes_tls or _has_moved(self.peers[host], state),
+            f"could promote {', '.join(unknown)}, which is not in the inventory": bool(unknown),
+        }
+        return next((text for text, applies in problems.items() if applies), "")

@@ -1,0 +1,100 @@
+"""Changes to a Sentinel deployment that are refused before the run starts. Host a is the primary."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks, deployments, rollout, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from deep_merge import deep_merge
+from messages import codes_in
+
+ADDRESSES = {"a": "10.0.0.1", "b": "10.0.0.2", "c": "10.0.0.3"}
+PRIMARY, *REPLICAS = (f"{address} 6379" for address in ADDRESSES.values())
+RESTART, MOVED = {"restarts": True}, {"announced": ["10.0.0.9", "6379"]}
+NO_SENTINEL = ["SWITCHOVER_NO_USABLE_SENTINEL"]
+
+
+def make_hosts(prefix="", **variables):
+    variables = {"redis_deployment": "cache", "redis_mode": "sentinel", **variables}
+    return [Instance(prefix + name, (address, 22), variables, {}, {}, {}) for name, address in ADDRESSES.items()]
+
+
+def observe(host, instance, sentinel):
+    monitor = {"primary": PRIMARY, "replicas": REPLICAS, "has_quorum": True, "has_credentials": True}
+    instance = {
+        "running": True,
+        "is_primary": host == "a",
+        "announced": [ADDRESSES[host], "6379"],
+        "restarts": False,
+        "listens_after_restart": False,
+        "wanted_priority": 100,
+        "priorities": dict.fromkeys(REPLICAS, 100),
+        "replicas": REPLICAS if host == "a" else [],
+        "elected": [PRIMARY],
+        **instance,
+    }
+    usual = {"running": True, "tls": False, "announced": [ADDRESSES[host], "26379"], "accepts_login": True}
+    return {
+        "instance": {"rollout": instance},
+        "sentinel": deep_merge({**usual, "monitors": {"cache": monitor}}, sentinel),
+    }
+
+
+def find_codes(instance=None, sentinel=None, limit="abc", **variables):
+    """Return the error codes after applying the same overrides to every host in `limit`."""
+    hosts = make_hosts(**variables)
+    observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
+    declared = deployments.deployments(hosts, [], schema.options())
+    return codes_in(rollout.find_obstacles(hosts, declared, observed, {*ADDRESSES} - {*limit}))
+
+
+@pytest.mark.parametrize(
+    ("instance", "sentinel", "codes"),
+    [
+        ({}, {}, []),
+        ({"wanted_priority": 0}, {}, ["SWITCHOVER_NO_CANDIDATE"]),
+        ({"priorities": dict.fromkeys(REPLICAS, 0)}, {}, []),
+        ({}, {"running": False}, NO_SENTINEL),
+        ({}, {"accepts_login": False}, NO_SENTINEL),
+        ({}, MOVED, NO_SENTINEL),
+        ({}, {"monitors": {"cache": {"has_quorum": False}}}, NO_SENTINEL),
+        ({}, {"monitors": {"cache": {"has_credentials": False}}}, NO_SENTINEL),
+        ({}, {"monitors": {"cache": {"replicas": ["10.0.0.9 6379"]}}}, NO_SENTINEL),
+    ],
+)
+def test_impossible_switchover_blocks_only_restarts(instance, sentinel, codes):
+    assert find_codes(instance | RESTART, sentinel) == codes
+    assert find_codes(instance | RESTART, sentinel, redis_restart_policy="report") == []
+    assert find_codes(instance | RESTART, sentinel, limit="b") == []
+    assert find_codes(instance, sentinel) == []
+
+
+@pytest.mark.parametrize("run", [{"limit": "a"}, {"redis_restart": "cache"}])
+def test_uses_current_state_of_replicas_that_the_run_does_not_change(run):
+    assert find_codes(RESTART, **run) == []
+    assert find_codes(RESTART | {"priorities": dict.fromkeys(REPLICAS, 0)}, **run) == ["SWITCHOVER_NO_CANDIDATE"]
+    assert find_codes(RESTART | {"priorities": {}, "replicas": REPLICAS[:1]}, **run) == ["REDIS_REPLICA_UNREACHABLE"]
+
+
+def test_address_change_requires_all_affected_hosts():
+    assert find_codes(MOVED, limit="b") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
+    assert find_codes(MOVED, limit="b", redis_mode="replication") == []
+    assert find_codes(MOVED, limit="a", redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_PARTIAL"]
+
+
+def test_refuses_to_move_primary_by_restart():
+    moved = MOVED | {"listens_after_restart": True}
+    assert find_codes(moved, redis_mode="replication") == ["REDIS_ADDRESS_CHANGE_NEEDS_RESTART"]
+
+
+def test_tls_port_changes_only_while_sentinel_is_stopped():
+    sentinel, changed = {"tls": True, "tls_port": "27379"}, {"redis_tls": "required", "redis_sentinel_tls_port": 27380}
+    assert find_codes({}, sentinel, redis_tls="required") == []
+    assert find_codes({}, sentinel, **changed) == ["SENTINEL_TLS_PORT_CHANGED"] * 3
+    assert find_codes({}, sentinel | {"running": False}, **changed) == []
+
+
+def test_rejects_duplicate_monitor_name_on_shared_sentinel():
+    hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
+    declared = deployments.deployments(hosts, [], schema.options())
+    assert "SENTINEL_MONITOR_NAME_DUPLICATE" in codes_in(
+        [*deployment_checks.check(hosts, [], declared, schema.options())]
+    )
