@@ -81,6 +81,7 @@ nav:
   - Day-2 verbs:
       - redis-failover.md
       - redis-restart.md
+      - redis-start-guard.md
       - redis-rotate.md
       - redis-audit.md
       - redis-remove.md

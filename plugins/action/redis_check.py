@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -73,6 +73,7 @@ class ActionModule(InventoryCheck):
             more, risks = host_checks.of_redis(claims, observed, *reached)
             errors, warnings = [*errors, *more], [*warnings, *risks]
             self._clusters, wrong, risks = redis_clusters.differing(staying["deployments"], self._observed())
+            errors += stopped_members.find_refusals(staying["deployments"], self._observed())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
             in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
             errors, warnings = [*errors, *wrong, *in_part], [*warnings, *risks, *steps]

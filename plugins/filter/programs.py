@@ -20,6 +20,12 @@ BESIDE = {
         *(*ELECTION, "redis/value.py"),
         *("citus/__init__.py", "citus/client.py"),
     ),
+    "redis/start_guard": (
+        *(f"host/{name}.py" for name in ("atomic", "endpoint", "folders", "secrets")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "login", "resp", "trust")),
+        *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
+        *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
+    ),
     "monitoring": (
         *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py"),
         *("redis/__init__.py", "redis/holes.py"),

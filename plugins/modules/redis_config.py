@@ -24,6 +24,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 DOCUMENTATION = r"""
 module: redis_config
@@ -149,6 +150,8 @@ def take(module, want: Want):
         result["steps"] = [*keep_data(module, have, link), *result["steps"]]
     if actions and not module.check_mode:
         take_steps(actions, want, have, planned, link)
+        if any(step["do"] == "start" for step in actions):
+            result["notes"] = [*result["notes"], *(start_guard.read(want["unit"], "report") or "").splitlines()]
         done = {
             "force_restart": False,
             "certificate": certificate.of_phase(want["certificate"], False),

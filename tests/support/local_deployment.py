@@ -10,6 +10,7 @@
 Variables are not validated. System paths in them, such as /etc/redis/users.acl, refer to the host's root directory.
 """
 
+import functools
 from unittest import mock
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -24,11 +25,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     module_args,
     rollout,
     schema,
+    stopped_members,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
 from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
 from local_role import RoleVariables
+from local_start_guard import run_start_guard
 
 
 class _Managed(Server):
@@ -67,6 +70,10 @@ class _Managed(Server):
 
 class ManagedInstance(_Managed):
     module, kind = "redis_config", "instance"
+
+    def __init__(self, deployment, host, variables):
+        super().__init__(deployment, host, variables)
+        self.service.hook = functools.partial(run_start_guard, self)
 
     @property
     def port(self):
@@ -119,6 +126,7 @@ class Deployment:
             "redis_port": PORT,
             "redis_sentinel_port": SENTINEL_PORT,
             "redis_kernel": False,
+            "redis_start_guard_timeout": 1,
             # By default, Redis delays each full synchronization by five seconds.
             "redis_group_config": {"repl-diskless-sync-delay": 0},
             **variables,
@@ -183,6 +191,7 @@ class Deployment:
             observed[server.name][server.kind] = server.observe()
         errors = [error for instance in self.instances for error in observed[instance.name]["instance"]["wrong"]]
         errors += rollout.find_obstacles(self.inventory_hosts(self.instances), {self.name: self.describe()}, observed)
+        errors += stopped_members.find_refusals({self.name: self.describe()}, observed)
         if errors:
             raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
         return observed

@@ -75,6 +75,7 @@ class LocalHost:
             "module_utils.redis.client.USER": USER,
             "module_utils.redis.cluster.migrate.ASIDE": f"{root}/var/lib/cistern/redis-cluster-replaced.jsonl",
             "module_utils.redis.login.FILES": f"{root}/etc/redis/*.conf",
+            "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.trust.FOLDER": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.users.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},
             "modules.redis_cluster.RUNNING": root / "run/cistern",
@@ -140,7 +141,7 @@ class LocalNetwork(contextlib.AbstractContextManager):
     def close(self):
         for host in self.hosts:
             for service in host.services.values():
-                service.kill()
+                service.kill(power_loss=True)
         shutil.rmtree(self.directory)
         self._reservation.close()
 

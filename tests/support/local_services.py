@@ -35,6 +35,8 @@ class Service:
         self.command, self.journal, self.kind, self.stop_signal = list(map(str, command)), journal, kind, stop_signal
         self.env, self.popen_options = env or {}, {"cwd": journal.parent, **popen_options}
         self.process, self.started_at, self.enabled = None, 0, False
+        # hook(directive, environment) stands in for ExecStartPre, ExecStartPost and ExecStopPost.
+        self.hook = lambda _directive, _environment: None
 
     @property
     def pid(self):
@@ -45,6 +47,7 @@ class Service:
         """Start the service unless it is running. Raise RuntimeError if it fails."""
         if self.pid:
             return
+        self.hook("ExecStartPre", {})
         name = f"cistern-test-{uuid.uuid4().hex}"
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications, self.journal.open("ab") as output:
             notifications.bind(f"\0{name}")
@@ -55,6 +58,7 @@ class Service:
             )
             if not self._wait_until_started(notifications):
                 raise RuntimeError(f"{self.command} failed (status {self.process.poll()}): {self.read_journal()}")
+        self.hook("ExecStartPost", {})
 
     def _wait_until_started(self, notifications):
         if self.kind != "notify":
@@ -72,13 +76,17 @@ class Service:
             self.process.send_signal(self.stop_signal)
             self.thaw()
             self.process.wait(TIMEOUT_SECONDS)
+            self.hook("ExecStopPost", {"EXIT_STATUS": str(self.process.returncode)})
 
     def restart(self):
         self.stop()
         self.start()
 
-    def kill(self):
-        """Simulate a crash: kill the process and its children, such as a background save."""
+    def kill(self, power_loss=False):
+        """Simulate a crash: kill the process and its children, such as a background save.
+
+        After a power loss, ExecStopPost does not run.
+        """
         if pid := self.pid:
             self.freeze()
             for children in Path(f"/proc/{pid}/task").glob("*/children"):
@@ -87,6 +95,8 @@ class Service:
                         os.kill(int(child), signal.SIGKILL)
             self.process.kill()
             self.process.wait()
+            if not power_loss:
+                self.hook("ExecStopPost", {"EXIT_STATUS": "KILL"})
 
     def freeze(self):
         """Make the process unresponsive while its ports stay open."""

@@ -59,6 +59,13 @@ class NodeState(_Answers, total=False):
     # the identity of its data, and the one before it was promoted, valid up to the offset `shared`
     history: list[str | None]
     shared: int
+    # see DataSet in data_sets.py
+    expired: int
+    age: int | None
+    uptime: int
+    restores_id: bool
+    # whether it is a primary only while a start guard downloads its data
+    is_recovery_source: bool
     priority: int
     replicas: list[str]
     version: str

@@ -50,6 +50,8 @@ class DataFiles(typing.TypedDict):
     exact: bool
     keys: int
     databases: list[int]
+    # keys in the files that have expired; not included in an exact count
+    expired: int
     memory_bytes: int
     # Only the RDB file of a server that has replicated contains these; otherwise None and 0.
     replication_id: str | None
@@ -79,6 +81,7 @@ def observe(settings, count_keys=False) -> DataFiles:
         "exact": is_empty,
         "keys": header.get("keys", 0),
         "databases": header.get("databases", []),
+        "expired": 0,
         "memory_bytes": int(header.get("used-mem") or 0),
         "replication_id": position.get("repl-id") or None,
         "offset": int(position.get("repl-offset") or 0),
@@ -88,6 +91,8 @@ def observe(settings, count_keys=False) -> DataFiles:
     if count_keys and not is_empty and found["bytes"] <= LOAD_LIMIT_BYTES and (info := _load(settings, loaded)):
         counts = {int(name[2:]): info[name]["keys"] for name in info if name[:2] == "db" and name[2:].isdigit()}
         found.update({"exact": True, "has_data": bool(counts), "keys": sum(counts.values()), "databases": [*counts]})
+        skipped = info.get("rdb_last_load_keys_expired", max(0, position.get("keys", 0) - found["keys"]))
+        found["expired"] = skipped + info["expired_keys"]
         found["memory_bytes"] = info["used_memory"] - info.get("used_memory_startup", 0)
     return found
 

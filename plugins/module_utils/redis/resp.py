@@ -139,6 +139,21 @@ class Connection:
         """Whether the server calls itself a primary."""
         return self.call("ROLE")[0] == b"master"
 
+    def stream_snapshot(self):
+        """Yield the server's data in RDB format, with empty blocks while the server prepares it. Raises Refused."""
+        self.send(packed("SYNC"))
+        while NEXT not in self._rest:
+            self._rest = (self._rest + self._received()).lstrip(b"\n")
+            yield b""
+        line = self._line()
+        if not line.startswith(b"$"):
+            raise Refused(line[1:].decode(errors="replace"))
+        remaining, block = int(line[1:]), self._rest
+        while len(block) < remaining:
+            yield block
+            remaining, block = remaining - len(block), self._received()
+        yield block[:remaining]
+
     def _received(self):
         try:
             piece = self._socket.recv(RECEIVED)

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import (
@@ -110,10 +111,8 @@ def node_state(info) -> NodeState:
         "link": info.get("master_link_status") == "up",
         "syncs": bool(int(info.get("master_sync_in_progress", 0))),
         "loading": bool(int(info.get("loading", 0))),
-        "offset": int(info["slave_repl_offset" if replica else "master_repl_offset"]),
-        "keys": sum(value["keys"] for key, value in info.items() if key.startswith("db") and key[2:].isdigit()),
-        "history": [info.get("master_replid"), info.get("master_replid2")],
-        "shared": int(info.get("second_repl_offset", -1)),
+        **data_sets.parse_info(info),  # type: ignore[typeddict-item]
+        "is_recovery_source": any(each["ip"] == data_sets.DOWNLOAD_ADDRESS for each in attached),
         "priority": int(info.get("slave_priority", 100)),
         "replicas": [endpoint_key(each["ip"], each["port"]) for each in attached if each.get("state") == "online"],
         "version": info["redis_version"],
@@ -194,6 +193,9 @@ def _by_sentinels(deployment: Deployment, seen: View, knowing) -> Decision:
 
 def _by_servers(deployment: Deployment, seen: View) -> Decision:
     nodes = {endpoint: state for endpoint, state in seen["nodes"].items() if state["answers"]}
+    if any(state.get("is_recovery_source") for state in nodes.values()):
+        why = f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is copying the data of a replica"
+        return Decision(None, False, why)
     follows = {state["of"] for state in nodes.values() if state["role"] == "replica"}
     primaries = [endpoint for endpoint, state in nodes.items() if state["role"] == "primary"]
     followed = [endpoint for endpoint in primaries if endpoint in follows or nodes[endpoint]["replicas"]]

@@ -63,6 +63,7 @@ redis_zone: ''
 
 # -- how a change is made
 redis_restart_policy: rolling
+redis_start_guard_timeout: 60
 
 # -- its backups; none
 redis_backup: {}

@@ -303,6 +303,11 @@ argument_specs:
         type: str
         choices: [rolling, report]
         default: rolling
+      redis_start_guard_timeout:
+        description:
+          - Seconds that a primary whose data files may be stale waits for unreachable replicas, or for a failover, before it starts.
+        type: int
+        default: 60
       redis_backup:
         description:
           - Backups of the deployment, by restic, from the replica that has the turn. Empty is none.

@@ -73,6 +73,14 @@
         password: "{{ redis_password }}"
       when: __redis_cluster_is_left and not ansible_check_mode
 
+    - name: Remove | Update the start guard's member list
+      cistern.core.managed_files:
+        files: ["{{ __redis_start_guard_members }}"]
+      when:
+        - __redis_has_instance and __redis_is_linked
+        - redis_deployment in __redis_check.leaving.instances.values() | map(attribute='deployment')
+      ignore_unreachable: true
+
     - name: Remove | Stop a Sentinel that nobody needs any more
       cistern.core.redis_remove:
         unit: "{{ __redis_sentinel_unit }}"

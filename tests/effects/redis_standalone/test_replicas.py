@@ -114,7 +114,7 @@ def test_removes_a_replica_but_not_the_primary(joined, playbook):
     snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")
     fill({"feed2": remaining["feed2"]})
     assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove("feed2", fails=True).messages
-    assert remove("feed3", "--check").changed == 1
+    assert remove("feed3", "--check").changed == len(joined.members)
     remove("feed3")
     assert replica.host.run(f"systemctl is-active {replica.unit}").stdout.strip() == "inactive"
     assert replica.host.file(f"{replica.conf}.removed").mode == 0o640 and not replica.host.file(replica.conf).exists

@@ -68,21 +68,16 @@ def test_does_not_attach_an_instance_with_keys_to_an_unreachable_primary(deploym
     assert detached.is_primary() and detached.call("GET", "unique") == "1"
 
 
-def test_does_not_start_a_primary_that_lost_its_data(deployment):
+def test_reinstalled_primary_gets_the_data_of_its_replicas(deployment):
     primary, *replicas = deployment.instances
     write_keys(primary)
     wait_for_keys(replicas)
     primary.service.kill()
     for path in [primary.config_file, *primary.data_directory.iterdir()]:
         path.unlink()
-    with raises(ModuleFailed, "REDIS_PRIMARY_WOULD_START_EMPTY", KEYS, "REPLICAOF NO ONE"):
-        primary.configure()
-    assert not primary.service.pid
-    wait_for_keys(replicas)
-
-    replicas[0].call("REPLICAOF", "NO", "ONE")
+    assert Message("REDIS_PRIMARY_STALE", KEYS) in primary.configure(check=True)["notes"]
     deployment.converge()
-    wait_for_primary(deployment, replicas[0])
+    wait_for_primary(deployment, primary)
     wait_for_keys(deployment.instances)
 
 

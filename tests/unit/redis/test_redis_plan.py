@@ -14,13 +14,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe, diffs, notes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan, restarts
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import describe_recovery
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import decide
 from case_files import Cases
 from deep_merge import deep_merge
 from instance_usual import SETTINGS, usual
 from messages import Message, expected, raises
 
-CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "refused")
+CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "recovers_from", "refused")
 
 
 def in_a_deployment(case, want, have):
@@ -94,6 +95,8 @@ def test_plan(path):
         steps = plan(want, have)
         safety.guard(steps, STEP_HAZARDS, want, have)
         assert [describe(step) for step in steps] == expected(case["steps"])
+        recovery = [Message("REDIS_PRIMARY_STALE", case["recovers_from"])] if "recovers_from" in case else []
+        assert describe_recovery(want, have) == recovery
         assert any(step.get("carry") for step in steps) == case.get("snapshot", False)
         for step, (_code, *values) in zip(steps, case["steps"]):
             assert_lists_every_detail(values, step, want)

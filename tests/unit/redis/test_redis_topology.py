@@ -108,6 +108,11 @@ def test_who_is_no_instance_asks_them_all_and_a_sentinel_may_still_have_their_pa
 def test_a_primary_that_says_little_is_alone_and_empty():
     said = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
     assert topology.node_state(said) == {
+        "age": 0,
+        "expired": 0,
+        "uptime": 0,
+        "restores_id": True,
+        "is_recovery_source": False,
         "answers": True,
         "role": "primary",
         "of": None,
@@ -148,6 +153,11 @@ def test_a_replica_says_whom_it_follows_and_how_far_it_is():
         "dbsize": 99,
     }
     assert topology.node_state(said) == {
+        "age": 0,
+        "expired": 0,
+        "uptime": 0,
+        "restores_id": True,
+        "is_recovery_source": False,
         "answers": True,
         "role": "replica",
         "of": "10.0.0.9 6380",

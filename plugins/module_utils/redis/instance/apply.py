@@ -16,13 +16,19 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import endpoint_change, persistence, rollback
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
+    endpoint_change,
+    persistence,
+    replication_risks,
+    rollback,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import describe_stuck_shutdown, look
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import restarts
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 # A replica that starts has its link up within seconds; one that needs all data anew says that it syncs.
 IN_SYNC_SECONDS = 120
@@ -70,7 +76,8 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.do("enable", step["unit"])
     elif do == "start":
-        _start(want, have)
+        with start_guard.requesting(want["unit"], replication_risks.select_start_request(want, have)):
+            _start(want, have)
     elif do == "rewrite aof":
         persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
@@ -247,7 +254,8 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
 
     with persistence.discarding_snapshot(old):
         try:
-            _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
+            with start_guard.requesting(unit, start_guard.RESTART):
+                _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
             link.client = _reconnect(want)
             return
         except systemd.Timeout:

@@ -78,6 +78,8 @@ class Have(typing.TypedDict):
     stored: bool
     # None until Redis is installed
     data: DataFiles | None
+    # see find_origin() in start_guard/state.py
+    data_origin: str
     passwords: list[str | None]
     descriptors: int
     # what the server says of the last time that it wrote its data

@@ -3,6 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
 FILES_AND_UNITS = {
@@ -72,9 +73,10 @@ def describe(step: Step) -> str:
 
 def notes(want: Want, have: Have) -> list[str]:
     """Return what differs and is not ours: in a container the kernel is the machine's, an ACL file its writer's."""
+    found = have["risks"] + replication_risks.describe_recovery(want, have)
     if not have["container"]:
-        return have["risks"]
-    return have["risks"] + [
+        return found
+    return found + [
         f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and "
         f"should be {value}: "
         "set it on the machine that runs this container"

@@ -10,7 +10,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import cluster_node, endpoint_change
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
+    cluster_node,
+    endpoint_change,
+    replication_risks,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import StillInUse
@@ -35,7 +39,9 @@ def drift(want: Want) -> dict:
     wrong = unreachable(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.paths(want["conf"]["content"])}
     try:
-        have, steps = planned(want, redis_server.Link())
+        have = observe(want, redis_server.Link())
+        found |= replication_risks.describe_stopped(want, have)
+        steps = _plan_safely(want, have)
         moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
         wrong += closed_to(want, have) + cluster_node.check_bus(want, have)
         health = redis_health.of_instance(want, have)
@@ -67,10 +73,14 @@ def drift(want: Want) -> dict:
 def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Return the observed state and the plan. Raises LosesData if the plan has an unconfirmed risk."""
     have = observe(want, link)
+    return have, _plan_safely(want, have)
+
+
+def _plan_safely(want: Want, have: Have) -> list[Step]:
     known = immutable(want["immutable"], have["running_version"] or have["version"])
     steps = plan({**want, "immutable": known}, have)
     have["confirmed"] = safety.guard(steps, STEP_HAZARDS, want, have)
-    return have, steps
+    return steps
 
 
 def _left_by_a_run(want: Want, have: Have):

@@ -1,6 +1,11 @@
 """The data-safety classification of the steps in instance/plan.py."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import (
+    assess_attach,
+    assess_reconnect,
+    assess_start,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import (
     assess_disk_space,
     assess_restart,
@@ -17,14 +22,14 @@ def _combine(*assessors):
 _CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
 
 STEP_HAZARDS = {
-    "set": Hazard(ANY_EFFECT, _combine(assess_settings)),
+    "set": Hazard(ANY_EFFECT, _combine(assess_settings, assess_reconnect)),
     "append only": Hazard(Effect.REDUCES_DURABILITY, _combine(assess_settings, assess_disk_space)),
     "write": Hazard(ANY_EFFECT, _combine(assess_settings)),
-    "start": Hazard(ANY_EFFECT, _combine(assess_settings)),
+    "start": Hazard(ANY_EFFECT, _combine(assess_settings, assess_start)),
     "restart": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
     # The observe and change phases plan "report" in place of "restart", and must refuse the same risks.
     "report": Hazard(ANY_EFFECT, _combine(assess_settings, assess_restart)),
-    "replicate": Hazard(Effect.DESTROYS_DATA, _combine()),
+    "replicate": Hazard(Effect.DESTROYS_DATA, assess_attach),
     "reconnect": Hazard(Effect.BLOCKS_WRITES, safeguard="The replica resumes from the same primary within a second."),
     "switch over": Hazard(Effect.BLOCKS_WRITES, safeguard="The switchover has its own guarded plan."),
     "close default": Hazard(Effect.BLOCKS_WRITES, safeguard="Planning fails while clients use the default user."),

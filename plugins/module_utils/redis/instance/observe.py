@@ -20,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, required_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
 # Directives that say where the server writes, and the variables that say them.
 VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
@@ -53,6 +54,7 @@ def observe(want: Want, link: Link) -> Have:
         "databases": [],
         "stored": False,
         "data": None,
+        "data_origin": "unknown",
         "passwords": [],
         "descriptors": 0,
         "unsaved": {},
@@ -99,6 +101,7 @@ def observe(want: Want, link: Link) -> Have:
     have["destination_has_data"] = persistence.has_data_at_destination(have)
     data = have["data"] = data_files.observe(have["current"], count_keys=have["running"] is None)
     have["stored"] = bool(data["files"])
+    have["data_origin"] = start_guard.find_origin(want["unit"], have["current"])
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()

@@ -187,12 +187,31 @@ __redis_instance_files:
     owner: root
     group: root
     mode: '0644'
+  - "{{ __redis_start_guard_members }}"
+  - template: etc/systemd/system/redis-server.service.d/cistern-start-guard.conf.j2
+    path: "/etc/systemd/system/{{ __redis_unit }}.d/cistern-start-guard.conf"
+    manager: true
+    owner: root
+    group: root
+    mode: '0644'
+    absent: "{{ not __redis_is_linked }}"
   - template: etc/logrotate.d/redis.j2
     path: "/etc/logrotate.d/{{ __redis_name }}-cistern"
     owner: root
     group: root
     mode: '0644'
     absent: "{{ not __redis_log_is_moved }}"
+__redis_start_guard_members:
+  template: var/lib/cistern-start-guard/redis-server.service.json.j2
+  path: "/var/lib/cistern-start-guard/{{ __redis_unit }}.json"
+  owner: root
+  group: root
+  mode: '0644'
+  absent: "{{ not __redis_is_linked }}"
+# The guard has its own copy of the shared modules, so that a run of another playbook cannot prevent Redis from starting.
+__redis_start_guard_program: >-
+  {{ [{'path': '/var/lib/cistern-start-guard', 'owner': 'redis', 'group': 'redis', 'mode': '0750'}]
+     + '/usr/local/lib/cistern_start_guard' | cistern.core.program_files('redis/start_guard') }}
 __redis_kernel_files:
   - template: etc/sysctl.d/60-redis.conf.j2
     path: /etc/sysctl.d/60-redis.conf
@@ -224,7 +243,8 @@ __redis_moved_log_files:
 # the packaged logrotate rule covers /var/log/redis/redis-server*.log
 __redis_log_is_moved: "{{ redis_log_file != '' and redis_log_file is not match('/var/log/redis/redis-server[^/]*\\.log$') }}"
 __redis_files: >-
-  {{ __redis_instance_files
+  {{ (__redis_start_guard_program if __redis_is_linked else [])
+     + __redis_instance_files
      + __redis_tls_files
      + (__redis_moved_log_files if __redis_log_is_moved else [])
      + (__redis_kernel_files + __redis_upgrade_files if __redis_machine.is_owner else []) }}

@@ -10,5 +10,6 @@ have:
   running_version: null
   replicaof: ''
   stored: true
+  data: {has_data: true, keys: 7, replication_id: one, offset: 100}
 steps:
   - [UNIT_START, redis-server.service]

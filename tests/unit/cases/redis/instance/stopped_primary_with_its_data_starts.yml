@@ -11,5 +11,6 @@ have:
   running: null
   running_version: null
   stored: true
+  data: {has_data: true, keys: 7, replication_id: one, offset: 100}
 steps:
   - [UNIT_START, redis-server.service]

@@ -12,4 +12,8 @@ have:
   replicaof: null
   running: null
   running_version: null
-refused: [REDIS_PRIMARY_WOULD_START_EMPTY, [c, 9], REPLICAOF NO ONE]
+recovers_from: c
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

@@ -11,4 +11,8 @@ have:
   replicaof: null
   running: null
   running_version: null
-refused: [REDIS_PRIMARY_WOULD_START_EMPTY, cache]
+recovers_from: b
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

@@ -1,0 +1,152 @@
+"""Pure comparisons of the data of two members of a deployment, each either running or stopped.
+
+Replication IDs and offsets give an exact answer. They are missing from AOF files, a server remembers only one previous
+ID, and before Redis 7.0 a restarted primary remembers none. In those cases the comparison uses ages and key counts.
+All times are durations measured on one host, so clock differences between hosts do not matter.
+"""
+
+import enum
+import typing
+
+# The address that the start guard announces while it downloads the data of a temporarily promoted replica.
+DOWNLOAD_ADDRESS = "cistern-start-guard"
+# A primary without replicas discards its replication ID after this time (the default of repl-backlog-ttl).
+BACKLOG_TTL_SECONDS = 3600
+# Without a replication ID, a smaller difference is no sign of data loss: a queue may simply have been drained.
+SIGNIFICANT_KEYS = 100
+
+
+class DataSet(typing.NamedTuple):
+    keys: int = 0
+    has_data: bool = False
+    # whether `keys` is a count rather than an estimate
+    exact: bool = True
+    # keys that expired or were evicted since the data was loaded
+    expired: int = 0
+    replication_id: typing.Optional[str] = None
+    offset: int = 0
+    # the ID before the last promotion or restart, and the first offset that does not belong to it
+    previous_id: typing.Optional[str] = None
+    fork_offset: int = -1
+    # seconds since the files were written or the replica lost its link; None if it has not had a link since it started
+    age: typing.Optional[int] = None
+    # for files: "complete", "replaced" or "unknown"; see start_guard/state.py
+    origin: str = "unknown"
+    is_aof: bool = False
+    # for running servers
+    uptime: int = 0
+    restores_id: bool = False
+
+    def __str__(self):
+        if self.exact:
+            return f"{self.keys} keys"
+        return f"about {self.keys} keys" if self.keys else "an unknown number of keys"
+
+
+class Newest(enum.Enum):
+    PRIMARY = enum.auto()
+    REPLICA = enum.auto()
+    # The order is unknown, and the replica has more keys.
+    UNCLEAR = enum.auto()
+
+
+def parse_info(info) -> dict:
+    """Return the fields of a NodeState that describe a server's data."""
+    uptime = int(info.get("uptime_in_seconds", 0))
+    age = int(info.get("master_link_down_since_seconds", info.get("master_last_io_seconds_ago", 0)))
+    counters = ("expired_keys", "evicted_keys", "rdb_last_load_keys_expired")
+    return {
+        "offset": int(info["slave_repl_offset" if info["role"] == "slave" else "master_repl_offset"]),
+        "keys": sum(value["keys"] for key, value in info.items() if key.startswith("db") and key[2:].isdigit()),
+        "history": [info.get("master_replid"), info.get("master_replid2")],
+        "shared": int(info.get("second_repl_offset", -1)),
+        "expired": sum(int(info.get(name, 0)) for name in counters),
+        # A replica that never had a link reports -1, or before Redis 6.2 the Unix time.
+        "age": age if 0 <= age <= uptime + 1 else None,
+        "uptime": uptime,
+        "restores_id": int(str(info["redis_version"]).split(".")[0]) >= 7 and not int(info.get("aof_enabled", 0)),
+    }
+
+
+def from_server(state) -> DataSet:
+    """Return the data set of a running server's NodeState."""
+    return DataSet(
+        has_data=bool(state["keys"]),
+        replication_id=state["history"][0],
+        previous_id=state["history"][1],
+        fork_offset=state["shared"],
+        **{
+            name: state[name] for name in ("keys", "offset", "expired", "age", "uptime", "restores_id") if name in state
+        },
+    )
+
+
+def from_files(files, origin) -> DataSet:
+    """Return the data set that a stopped server would load from its DataFiles."""
+    fields = {name: files[name] for name in ("keys", "has_data", "exact", "expired", "replication_id", "offset")}
+    return DataSet(age=files["age_seconds"], origin=origin, is_aof=files["loads"] == "aof", **fields)
+
+
+def contains(source: DataSet, copy: DataSet) -> bool:
+    """Whether `source` is known to have received every write in `copy`."""
+    ids = {copy.replication_id, copy.previous_id if copy.offset < copy.fork_offset else None} - {None}
+    return (
+        not copy.has_data
+        or (source.replication_id in ids and copy.offset <= source.offset)
+        or (source.previous_id in ids and copy.offset <= source.fork_offset)
+    )
+
+
+def has_diverged(primary: DataSet, copy: DataSet) -> bool:
+    """Whether `copy` is known to contain writes that a running primary never received."""
+    if not copy.replication_id or contains(primary, copy):
+        return False
+    if copy.replication_id in (primary.replication_id, primary.previous_id):
+        return True
+    would_remember = primary.restores_id or not has_restarted_since(primary, copy)
+    return primary.fork_offset < 0 and would_remember and copy.age is not None and copy.age < BACKLOG_TTL_SECONDS
+
+
+def has_restarted_since(server: DataSet, copy: DataSet) -> bool:
+    return copy.age is None or server.uptime <= copy.age + 1
+
+
+def is_much_smaller(source: DataSet, copy: DataSet) -> bool:
+    """Whether `source` has less than half the keys of `copy`, for reasons other than expiry and eviction."""
+    if not source.exact and not source.keys:
+        return False
+    return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
+
+
+def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:
+    return source.keys + source.expired < copy.keys if source.exact and copy.exact else is_much_smaller(source, copy)
+
+
+def find_newest(primary: DataSet, replica: DataSet) -> Newest:
+    """Compare the files of a stopped primary with one of its replicas, running or with `age` None."""
+    if contains(primary, replica):
+        return Newest.PRIMARY
+    if contains(replica, primary):
+        return Newest.REPLICA
+    if replica.age is None:
+        if not has_fewer_keys(primary, replica):
+            return Newest.PRIMARY
+        return Newest.REPLICA if primary.origin == "replaced" else Newest.UNCLEAR
+    was_linked_at_last_write = replica.age <= (primary.age or 0) + 1
+    # After a process crash, the AOF also contains the acknowledged writes that had not reached the replica.
+    has_shrunk = is_much_smaller(primary, replica) and replica.keys >= SIGNIFICANT_KEYS
+    is_trusted = primary.is_aof and primary.origin == "complete" and not has_shrunk
+    if primary.origin == "replaced" or (was_linked_at_last_write and not is_trusted):
+        return Newest.REPLICA
+    return Newest.UNCLEAR if has_shrunk else Newest.PRIMARY
+
+
+def select_newest(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str]:
+    """Return the name of the replica with the most recent data, or None if none has any."""
+
+    def rank(name):
+        data = replicas[name]
+        is_superseded = any(contains(other, data) and not contains(data, other) for other in replicas.values())
+        return not is_superseded, data.age is not None, -(data.age or 0), data.offset, data.keys
+
+    return max((name for name in replicas if replicas[name].has_data), key=rank, default=None)

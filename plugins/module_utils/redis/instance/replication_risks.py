@@ -1,0 +1,189 @@
+"""Pure assessment of the data that a full synchronization would overwrite, in replication and Sentinel modes."""
+
+from __future__ import annotations
+
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, modes, tls, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet, Newest
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+
+
+def assess_start(_step: Step, want: Want, have: Have):
+    if not have["decision"]:
+        return
+    primary = _find_primary(want, have)
+    if primary == want["deployment"]["me"]:
+        yield from _assess_primary_start(want, have)
+    elif _own_data(have).has_data:
+        yield from _assess_replica_start(want, have, primary)
+
+
+def assess_attach(step: Step, want: Want, have: Have):
+    """Assess REPLICAOF on a running server."""
+    own, source = _own_data(have), _server_data(have, step["of"])
+    is_replica = step["have"] != "primary"
+    if not own.has_data or _is_managed_by_sentinels(want, have):
+        return
+    if source is None:
+        if not is_replica:
+            yield _unverified(want, have, step["of"])
+    elif not data_sets.contains(source, own) and (
+        not is_replica or data_sets.has_diverged(source, own) or data_sets.has_fewer_keys(source, own)
+    ):
+        yield _overwritten(want, have, step["of"])
+
+
+def assess_reconnect(_step: Step, want: Want, have: Have):
+    """A new setting, such as masterauth, can restore a replica's link to a primary that has since lost its data."""
+    state = have["state"]
+    if not have["decision"] or not state or state["link"] or state["syncs"]:
+        return
+    own, source = _own_data(have), _server_data(have, state["of"])
+    if source and not data_sets.contains(source, own) and data_sets.is_much_smaller(source, own):
+        yield _overwritten(want, have, state["of"])
+
+
+def _assess_primary_start(want: Want, have: Have):
+    """The start guard copies the data of a replica that is clearly newer, so only an unclear order is a risk."""
+    own = _find_recovery_source(want, have)[1]
+    for host, data in _followers(want, have).items():
+        if data_sets.find_newest(own, data) is Newest.UNCLEAR:
+            yield Risk(
+                f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {want['host']} would start with {own} and overwrite the "
+                f"{data} on {host}. Their replication histories do not show which data is newer.",
+                f"To keep the data of {host}, run REPLICAOF NO ONE there and rerun. Otherwise stop {host} first.",
+                # A replica that started without its primary has already kept a copy of its files.
+                host if data.age is None else None,
+            )
+
+
+def _assess_replica_start(want: Want, have: Have, primary):
+    own, source = _own_data(have), _server_data(have, primary)
+    was_replica, is_managed = bool(have["replicaof"]), _is_managed_by_sentinels(want, have)
+    if source is None:
+        # For a previous replica, the controller and the primary's start guard make the comparison.
+        if not was_replica and not is_managed:
+            yield _unverified(want, have, primary)
+        return
+    if data_sets.contains(source, own):
+        return
+    has_diverged = data_sets.has_diverged(source, own)
+    if data_sets.has_restarted_since(source, own):
+        has_lost_keys = data_sets.has_fewer_keys(source, own)
+    else:
+        has_lost_keys = data_sets.is_much_smaller(source, own) and (has_diverged or not source.keys)
+    if has_lost_keys or (not is_managed and (not was_replica or has_diverged)):
+        yield _overwritten(want, have, primary)
+
+
+def _overwritten(want: Want, have: Have, primary) -> Risk:
+    host, name = want["host"], _name_of(want, primary)
+    return Risk(
+        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_own_data(have)}, which joining {want['deployment']['name']} as a "
+        f"replica of {name} ({_server_data(have, primary)}) would overwrite.",
+        f"To keep them, stop Redis on the other members, start it on {host}, run REPLICAOF NO ONE there and rerun.",
+        host,
+    )
+
+
+def _unverified(want: Want, have: Have, primary) -> Risk:
+    name, reason = _name_of(want, primary), _state_of(have, primary).get("why", "loading")
+    return Risk(
+        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_own_data(have)} and would become a replica of {name}, "
+        f"whose data cannot be compared ({reason}).",
+        "Start the member that has the current data and rerun.",
+        want["host"],
+    )
+
+
+def describe_stopped(want: Want, have: Have) -> dict:
+    """Return {"stopped": {primary, data, unit, confirmed}} for the controller's comparison of stopped members, or {}.
+
+    `primary` is the host that this member would replicate from, or its own name. `data` is what it would start with.
+    """
+    if have["running"] is not None or not want["deployment"] or not modes.of_deployment(want["deployment"]).replicated:
+        return {}
+    primary = _name_of(want, _find_primary(want, have)) if have["decision"] else None
+    data = _find_recovery_source(want, have)[1]._asdict()
+    return {"stopped": {"primary": primary, "data": data, "unit": want["unit"], "confirmed": _is_confirmed(want)}}
+
+
+def describe_recovery(want: Want, have: Have) -> list[str]:
+    host, data = _find_recovery_source(want, have)
+    if not host:
+        return []
+    return [
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_own_data(have)}) are older than the data of the replica "
+        f"{host} ({data}). The primary copies that data before it starts."
+    ]
+
+
+def select_start_request(want: Want, have: Have) -> str:
+    """Return the request to the start guard for a start that the data-safety guard has accepted."""
+    if _find_recovery_source(want, have)[0]:
+        return start_guard.RECOVER
+    return start_guard.CONFIRMED if _is_confirmed(want) else start_guard.START
+
+
+def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
+    """Return the replica whose data a stopped primary would copy, if any, and the data that it would start with."""
+    own = _own_data(have)
+    if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
+        return None, own
+    followers = _followers(want, have)
+    newer = {host: data for host, data in followers.items() if data_sets.find_newest(own, data) is Newest.REPLICA}
+    host = data_sets.select_newest(newer)
+    return host, newer[host] if host else own
+
+
+def _find_primary(want: Want, have: Have):
+    """Return the endpoint of the member that would be this member's primary after a start."""
+    try:
+        primary = replication.follow(want, have)
+    except Refused:
+        return have["decision"] and have["decision"].named
+    primary = (have["replicaof"] if primary is None else primary) or want["deployment"]["me"]
+    return tls.doors_of(want["deployment"]["nodes"]).get(str(primary), primary)
+
+
+def _own_data(have: Have) -> DataSet:
+    if have["state"]:
+        return data_sets.from_server(have["state"])
+    # A replica without persistence has only the file from its last full synchronization.
+    if not have["data"] or (have["replicaof"] and not have["data"]["persistent"]):
+        return DataSet()
+    return data_sets.from_files(have["data"], have["data_origin"])
+
+
+def _state_of(have: Have, endpoint):
+    return have["seen"]["nodes"].get(endpoint, {}) if have["seen"] else {}
+
+
+def _server_data(have: Have, endpoint) -> DataSet | None:
+    state = _state_of(have, endpoint)
+    return data_sets.from_server(state) if state.get("answers") and not state["loading"] else None
+
+
+def _followers(want: Want, have: Have) -> dict[str, DataSet]:
+    return {
+        host: data
+        for endpoint, host in topology.names(want["deployment"]).items()
+        if (data := _server_data(have, endpoint)) and _state_of(have, endpoint)["of"] == want["deployment"]["me"]
+    }
+
+
+def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
+    """Whether the Sentinels list the member as a replica: writes that missed their failover are an accepted loss."""
+    sentinels = have["seen"]["sentinels"].values() if have["seen"] else ()
+    return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)
+
+
+def _name_of(want: Want, endpoint):
+    return topology.names(want["deployment"]).get(endpoint, endpoint)
+
+
+def _is_confirmed(want: Want) -> bool:
+    return want["host"] in map(str.strip, want["confirm"])

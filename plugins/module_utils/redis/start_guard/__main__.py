@@ -1,0 +1,168 @@
+"""The start guard, which systemd runs around a replicated Redis server: `check|started|stopped UNIT`.
+
+`check` exits with status 1 if the server must not start yet. systemd then runs it again after RestartSec.
+See docs/redis-start-guard.md.
+"""
+
+import contextlib
+import glob
+import json
+import os
+import shutil
+import signal
+import sys
+import time
+
+from ...host import atomic
+from .. import conf, data_files, data_sets, include, modes
+from . import state
+from .decision import Action, Decision, Situation, decide
+from .peers import ERRORS, Peers
+
+POLL_SECONDS = 0.5
+LOAD_TIMEOUT_SECONDS = 3600
+# A manual cluster failover expires after five seconds (CLUSTER_MF_TIMEOUT).
+RECOVERY_RETRY_SECONDS = 6
+RECOVERY_ATTEMPTS = 3
+
+
+def read_settings(path):
+    with open(path, encoding="utf-8", errors="surrogateescape") as file:
+        text = include.expanded(file.read())
+    settings = {name: " ".join(words) for name, words, _line in conf.directives(text) if words}
+    return settings | {"replicaof": conf.replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}
+
+
+class Guard:
+    def __init__(self, unit):
+        self.unit, self.job = unit, json.loads(state.read(unit, "json") or "")
+        self.settings = read_settings(self.job["conf"])
+        self.messages: list[str] = []
+
+    def log(self, message):
+        if message not in self.messages:
+            self.messages.append(message)
+            sys.stderr.write(message + "\n")
+
+    def check(self, request) -> bool:
+        """Return whether the server may start, after making it safe to do so where possible."""
+        peers = Peers(self.job["host"], self.job["members"], self.settings)
+        files = data_files.observe(self.settings, count_keys=request != state.OVERRIDE)
+        own = data_sets.from_files(files, state.find_origin(self.unit, self.settings))
+        kind = (peers.is_replica, files["persistent"], modes.of(self.job["mode"]).has_sentinels, peers.is_cluster)
+        began, attempts, next_attempt = time.monotonic(), 0, 0.0
+        while request != state.OVERRIDE:
+            found, missing = peers.observe()
+            elapsed = time.monotonic() - began
+            data = own._replace(age=files["age_seconds"] + int(elapsed))
+            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job["timeout"])
+            decision = decide(situation)
+            if decision.action is Action.JOIN:
+                self.join(decision, situation, peers)
+            if decision.action in (Action.START, Action.JOIN):
+                return True
+            is_due = decision.action is Action.RECOVER and time.monotonic() >= next_attempt
+            has_given_up = elapsed > self.job["timeout"] + LOAD_TIMEOUT_SECONDS or (
+                is_due and attempts == RECOVERY_ATTEMPTS
+            )
+            if decision.action is Action.BLOCK or has_given_up:
+                self.log(
+                    f"[REDIS_START_BLOCKED] {self.unit} was not started. {decision.reason} See "
+                    f"docs/redis-start-guard.md. To start it anyway: touch {state.get_path(self.unit, 'override')}"
+                )
+                # Polling until the timeout is cheaper than counting the keys again after each RestartSec.
+                if request or has_given_up or situation.is_overdue:
+                    return False
+            elif is_due:
+                if self.recover(decision, situation, peers):
+                    return True
+                attempts, next_attempt = attempts + 1, time.monotonic() + RECOVERY_RETRY_SECONDS
+            elif decision.action is not Action.RECOVER:
+                self.log(f"[REDIS_START_DELAYED] {decision.reason}")
+            time.sleep(POLL_SECONDS)
+            request = new if (new := state.take_request(self.unit)) is not None else request
+        self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
+        self.keep_files(is_confirmed=True)
+        return True
+
+    def join(self, decision: Decision, situation: Situation, peers: Peers):
+        primary = next((peer.data for peer in situation.peers if peer.host == decision.peer), data_sets.DataSet())
+        if not data_sets.contains(primary, situation.data):
+            self.keep_files(is_confirmed=situation.request == state.CONFIRMED)
+        # A cluster node learns its new role from the other nodes.
+        if decision.peer and not situation.is_replica and not situation.is_cluster:
+            with open(self.job["conf"], "a", encoding="utf-8") as file:
+                file.write(f"\nreplicaof {peers.reached[decision.peer]}\n")
+            self.log(f"[REDIS_START_AS_REPLICA] Starting as a replica of {decision.peer}, which is now the primary.")
+
+    def recover(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
+        """Make the replica's data the authoritative copy. Return whether the server can start immediately."""
+        action = "Promoting the replica" if situation.is_cluster else "Copying the replica's data"
+        self.log(f"[REDIS_START_RECOVERY] {decision.reason} {action}.")
+        try:
+            if situation.is_cluster:
+                # Without a vote only if no other replica can have been promoted behind a network partition.
+                peers.promote(decision.peer, without_vote=not situation.missing)
+                return False
+            self.replace_files(lambda file: peers.download(decision.peer, file), situation.data.has_data)
+        except ERRORS as error:
+            self.log(f"[REDIS_START_RECOVERY_FAILED] Cannot recover the data of {decision.peer}: {error}")
+            return False
+        return True
+
+    def replace_files(self, download, has_data):
+        """An RDB file is also a valid single-file AOF, which Redis 7 converts if there is no manifest."""
+        is_aof = self.settings["appendonly"] == "yes"
+        path = data_files.get_path(self.settings, "appendfilename" if is_aof else "dbfilename")
+        with atomic.replacing(path, 0o660, durable=True) as file:
+            download(file)
+            if has_data:
+                self.keep_files()
+            for part in data_files.list_files(self.settings)[1] if is_aof else ():
+                os.unlink(part)
+        if not data_files.is_persistent(self.settings):
+            state.write(self.unit, "temporary", path)
+
+    def keep_files(self, is_confirmed=False):
+        """Keep a copy of the local files. Of the automatic copies, only the new one and the largest other one stay."""
+        if not is_confirmed:
+            pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"
+            for directory in sorted(sorted(glob.glob(pattern)), key=_measure_directory)[:-1]:
+                shutil.rmtree(directory, ignore_errors=True)
+        files = data_files.observe(self.settings)
+        if files["free_bytes"] < 2 * sum(files["files"].values()):
+            self.log(
+                "[REDIS_DATA_NOT_KEPT] A copy of the previous data files would leave no disk space for a snapshot."
+            )
+        elif message := data_files.keep_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
+            self.log(message)
+
+
+def _measure_directory(directory):
+    return sum(os.path.getsize(os.path.join(parent, name)) for parent, _, names in os.walk(directory) for name in names)
+
+
+def main(operation, unit) -> int:
+    if operation == "started":
+        if path := state.read(unit, "temporary"):
+            state.remove(unit, "temporary")
+            os.unlink(path)
+    elif operation == "stopped":
+        # systemd sets EXIT_STATUS only if the server process ran.
+        if "EXIT_STATUS" in os.environ and state.read(unit, "stopped") is None:
+            state.record_stop(unit, Guard(unit).settings, is_clean=os.environ["EXIT_STATUS"] == "0")
+    else:
+        if (request := state.take_request(unit)) != state.RESTART:
+            guard = Guard(unit)
+            if not guard.check(request):
+                return 1
+            with contextlib.suppress(OSError):
+                state.write(unit, "report", "\n".join(guard.messages))
+        state.remove(unit, "stopped")
+    return 0
+
+
+if __name__ == "__main__":
+    # Unwind on `systemctl stop`, so that a temporarily promoted replica gets its role back.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    sys.exit(main(*sys.argv[1:]))

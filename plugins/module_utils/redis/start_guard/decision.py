@@ -1,0 +1,161 @@
+"""Pure decisions of the start guard."""
+
+import enum
+import typing
+
+from .. import data_sets
+from ..data_sets import DataSet, Newest
+from . import state
+
+
+class Action(enum.Enum):
+    START = enum.auto()
+    # keep a copy of the local files and start; as a replica of the peer, if there is one
+    JOIN = enum.auto()
+    # download the peer's data or, in a cluster, promote the peer
+    RECOVER = enum.auto()
+    WAIT = enum.auto()
+    WAIT_FOR_LOAD = enum.auto()
+    BLOCK = enum.auto()
+
+
+class Peer(typing.NamedTuple):
+    """A member that responded. In a cluster, only members of the local server's shard are peers."""
+
+    host: str
+    data: DataSet
+    is_primary: bool = False
+    is_loading: bool = False
+    # whether it replicates from the local server, and whether the local server is configured to replicate from it
+    is_follower: bool = False
+    is_upstream: bool = False
+
+
+class Situation(typing.NamedTuple):
+    data: DataSet
+    peers: list[Peer]
+    # members that might replicate from the local server and did not respond
+    missing: list[str]
+    is_replica: bool = False
+    is_persistent: bool = True
+    has_sentinels: bool = False
+    is_cluster: bool = False
+    request: typing.Optional[str] = None
+    is_overdue: bool = False
+
+
+class Decision(typing.NamedTuple):
+    action: Action
+    peer: typing.Optional[str] = None
+    reason: str = ""
+
+
+def decide(situation: Situation) -> Decision:
+    return _decide_for_replica(situation) if situation.is_replica else _decide_for_primary(situation)
+
+
+def _wait_for_load(peer: Peer) -> Decision:
+    return Decision(Action.WAIT_FOR_LOAD, reason=f"{peer.host} is loading its data.")
+
+
+def _decide_for_replica(situation: Situation) -> Decision:
+    """A replica does not wait for an unreachable primary, because the primary's guard waits for the replicas."""
+    if not situation.data.has_data or not situation.is_persistent:
+        return Decision(Action.START)
+    primaries = [peer for peer in situation.peers if peer.is_primary and (peer.is_upstream or situation.has_sentinels)]
+    if not primaries:
+        return Decision(Action.JOIN)
+    primary = max(primaries, key=lambda peer: (peer.is_upstream, peer.data.keys))
+    return _wait_for_load(primary) if primary.is_loading else _join(situation, primary)
+
+
+def _join(situation: Situation, primary: Peer) -> Decision:
+    own = situation.data
+    is_suspect = data_sets.has_diverged(primary.data, own) or (
+        data_sets.has_restarted_since(primary.data, own)
+        and not data_sets.contains(primary.data, own)
+        and (own.replication_id or own.keys >= data_sets.SIGNIFICANT_KEYS)
+    )
+    if is_suspect and data_sets.is_much_smaller(primary.data, own) and situation.request != state.CONFIRMED:
+        reason = f"The primary {primary.host} has {primary.data}, and would overwrite the {own} on this host."
+        return Decision(Action.BLOCK, reason=reason)
+    return Decision(Action.JOIN, primary.host)
+
+
+def _decide_for_primary(situation: Situation) -> Decision:
+    followers = {peer.host: peer.data for peer in situation.peers if peer.is_follower and not peer.is_loading}
+    if successor := _find_successor(situation, followers):
+        return _join(situation, successor)
+    loading = [peer for peer in situation.peers if peer.is_loading]
+    if loading and situation.data.origin != "complete":
+        return _wait_for_load(loading[0])
+    if decision := _wait_for_replicas(situation, followers):
+        return decision
+    newest = data_sets.select_newest({host: data for host, data in followers.items() if _is_newer(situation, data)})
+    if not newest:
+        return _start_as_primary(situation, followers)
+    reason = (
+        f"The replica {newest} has newer data ({followers[newest]}) than the files on this host ({situation.data})."
+    )
+    # A cluster replica that has not had a link since it started never requests a failover.
+    may_fail_over = situation.has_sentinels or (situation.is_cluster and followers[newest].age is not None)
+    if may_fail_over and not situation.is_overdue and not situation.request:
+        return Decision(Action.WAIT, reason=f"{reason} Waiting for a failover.")
+    return Decision(Action.RECOVER, newest, reason)
+
+
+def _start_as_primary(situation: Situation, followers) -> Decision:
+    """If the Sentinels have elected another primary, they will make the local server its replica."""
+    rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
+    if not situation.has_sentinels or not rivals:
+        return Decision(Action.START)
+    return Decision(Action.JOIN) if followers or situation.request else _join(situation, rivals[0])._replace(peer=None)
+
+
+def _find_successor(situation: Situation, followers) -> typing.Optional[Peer]:
+    """Return the peer that has replaced the local server as primary."""
+    own = situation.data
+    if situation.request and not situation.is_cluster and not situation.has_sentinels:
+        return None
+    for peer in situation.peers:
+        if not peer.is_primary or peer.is_loading:
+            continue
+        has_all = all(data_sets.contains(peer.data, data) for data in followers.values())
+        was_promoted = peer.data.fork_offset >= 0 and not data_sets.has_restarted_since(peer.data, own)
+        if (
+            situation.is_cluster
+            or (has_all and peer.data.has_data and data_sets.contains(peer.data, own))
+            or (has_all and situation.has_sentinels and was_promoted)
+        ):
+            return peer
+    return None
+
+
+def _wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decision]:
+    if not situation.missing or any(data.age is not None for data in followers.values()):
+        return None
+    if followers and situation.has_sentinels:
+        # While the primary waits, the Sentinels could promote a replica with older data.
+        return None
+    own = situation.data
+    if situation.request == state.RECOVER:
+        should_wait = must_wait = not followers
+    else:
+        # A run compares stopped members on the controller, except in a cluster.
+        should_wait = own.origin != "complete" and (situation.is_cluster or not situation.request)
+        has_lost_files = situation.is_persistent and (not own.has_data or own.origin == "replaced")
+        must_wait = should_wait and has_lost_files and not followers and not situation.request
+    reason = f"The files on this host contain {own}, and {', '.join(situation.missing)} may have newer data."
+    if should_wait and not situation.is_overdue:
+        return Decision(Action.WAIT, reason=reason)
+    return Decision(Action.BLOCK, reason=reason) if must_wait else None
+
+
+def _is_newer(situation: Situation, replica: DataSet) -> bool:
+    """Resolve an unclear order without the operator. The losing side keeps a copy of its files."""
+    own = situation.data
+    newest = data_sets.find_newest(own, replica)
+    if newest is not Newest.UNCLEAR or own.origin == "complete" or (situation.request and not situation.is_cluster):
+        return newest is Newest.REPLICA
+    # Offsets continue across restarts from Redis 7.0. A replica that loaded an AOF reports 0 or 1.
+    return data_sets.is_much_smaller(own, replica) or replica.offset > max(own.offset, 1)

@@ -1,0 +1,97 @@
+"""The start guard's files, named DIRECTORY/<unit>.<kind>.
+
+json       the deployment's members, written by the role
+override   applies to the next start only; empty if an operator created it, otherwise one of the requests below
+stopped    the data files as the server left them; missing after a power failure
+temporary  the path of a downloaded RDB file to delete once a server without persistence has loaded it
+report     the messages of the last start
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import time
+
+from ...host import atomic
+from .. import data_files
+
+DIRECTORY = "/var/lib/cistern-start-guard"
+OVERRIDE = ""
+# Requests from a playbook run, which has already compared the members: a restart behind the health gate, a start,
+# a start that needs a replica's data, and a start whose data loss the operator has confirmed.
+RESTART, START, RECOVER, CONFIRMED = "restart", "start", "recover", "confirmed"
+# A forgotten override must not disable the guard at a later crash.
+OVERRIDE_LIFETIME_SECONDS = 600
+# An RDB file that is this recent at a clean exit was written by the shutdown.
+SHUTDOWN_SAVE_SECONDS = 30
+
+
+def get_path(unit, kind) -> str:
+    return os.path.join(DIRECTORY, f"{unit}.{kind}")
+
+
+def read(unit, kind) -> str | None:
+    try:
+        with open(get_path(unit, kind), encoding="utf-8") as file:
+            return file.read()
+    except FileNotFoundError:
+        return None
+
+
+def write(unit, kind, text):
+    atomic.write(get_path(unit, kind), text)
+
+
+def remove(unit, kind):
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(get_path(unit, kind))
+
+
+def take_request(unit) -> str | None:
+    """Remove the override file and return its content, or None if it is missing or has expired."""
+    try:
+        stat = os.stat(get_path(unit, "override"))
+    except FileNotFoundError:
+        return None
+    # With a restrictive umask, the operator's empty file is not readable.
+    request = read(unit, "override") if stat.st_size else OVERRIDE
+    remove(unit, "override")
+    return request.strip() if request is not None and time.time() - stat.st_mtime < OVERRIDE_LIFETIME_SECONDS else None
+
+
+@contextlib.contextmanager
+def requesting(unit, request):
+    """Pass a request to the guard, if the unit has one, for a start in the block."""
+    remove(unit, "report")
+    if os.path.exists(get_path(unit, "json")):
+        write(unit, "override", request)
+    try:
+        yield
+    finally:
+        remove(unit, "override")
+
+
+def record_stop(unit, settings, is_clean):
+    files = _fingerprint(settings)
+    has_saved = is_clean and all(time.time() - modified < SHUTDOWN_SAVE_SECONDS for _size, modified in files.values())
+    is_complete = bool(files) and (settings.get("appendonly") == "yes" or has_saved)
+    write(unit, "stopped", json.dumps({"files": files, "complete": is_complete}))
+
+
+def find_origin(unit, settings) -> str:
+    """Return "complete" if the files have the server's last write, "replaced" if they changed since, or "unknown"."""
+    try:
+        record = json.loads(read(unit, "stopped") or "")
+    except ValueError:
+        return "unknown"
+    if record["files"] != _fingerprint(settings):
+        return "replaced"
+    return "complete" if record["complete"] else "unknown"
+
+
+def _fingerprint(settings):
+    rdb, aof = data_files.list_files(settings)
+    loaded = aof if settings.get("appendonly") == "yes" else rdb
+    return {os.path.basename(path): [stat.st_size, stat.st_mtime] for path, stat in loaded.items()}

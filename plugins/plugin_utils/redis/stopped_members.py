@@ -1,0 +1,42 @@
+"""Compare the data of stopped members. They cannot be queried over the network, so only the controller sees them."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet, Newest
+
+
+def find_refusals(deployments, observed) -> list[str]:
+    """Return the reasons not to start the stopped members of replication and Sentinel deployments.
+
+    `observed` is {host: result of the observe module}; see describe_stopped() in instance/replication_risks.py.
+    """
+    refusals = []
+    for name, deployment in deployments.items():
+        reports = {node["host"]: (observed.get(node["host"]) or {}).get("instance", {}) for node in deployment["nodes"]}
+        stopped = {host: report["stopped"] for host, report in reports.items() if report.get("stopped")}
+        for risk in _assess(name, stopped):
+            if not risk.target or not stopped[risk.target]["confirmed"]:
+                refusals.append(str(risk))
+    return refusals
+
+
+def _assess(name, stopped):
+    data = {host: DataSet(**member["data"]) for host, member in stopped.items()}
+    primaries = [host for host, member in stopped.items() if member["primary"] == host]
+    if len(primaries) > 1 and any(data[host].has_data for host in primaries):
+        members = ", ".join(f"{host} ({data[host]})" for host in primaries)
+        yield Risk(
+            f"[REDIS_STOPPED_PRIMARIES] More than one stopped member of {name} would start as primary: {members}.",
+            "Start the member with the current data by using systemctl, then rerun.",
+        )
+    for host, member in stopped.items():
+        primary = member["primary"]
+        if primary == host or primary not in stopped:
+            continue
+        if data_sets.find_newest(data[primary], data[host]._replace(age=None)) is not Newest.PRIMARY:
+            yield Risk(
+                f"[REDIS_STOPPED_REPLICA_NEWER] The files on {host} contain {data[host]}, including writes that are "
+                f"missing on {primary}, the stopped primary of {name} ({data[primary]}).",
+                f"Run `systemctl start {member['unit']}` on {host} and rerun to recover them.",
+                host,
+            )

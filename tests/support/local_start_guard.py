@@ -1,0 +1,30 @@
+"""Run the start guard that the role installed on a local host, as its systemd drop-in would."""
+
+import re
+import subprocess
+import sys
+
+from local_host import USER
+from local_services import find_program
+
+LAUNCHER = """
+import runpy, sys
+from cistern_start_guard.redis import client
+module, client.BINARY, client.USER = (sys.argv.pop(1) for _ in range(3))
+runpy.run_module(module, run_name="__main__")
+"""
+
+
+def run_start_guard(server, directive, environment):
+    """Run the command of one Exec directive. Raise RuntimeError with its output if it fails."""
+    drop_in = server.host.path(f"/etc/systemd/system/{server.unit}.d/cistern-start-guard.conf")
+    if not drop_in.exists():
+        return
+    pattern = rf"^{directive}=(-?).*--chdir=(\S+) .* (\S+) (\w+) %n$"
+    may_fail, directory, module, operation = re.search(pattern, drop_in.read_text(), re.MULTILINE).groups()
+    command = [sys.executable, "-ESc", LAUNCHER, module, find_program("redis-server"), USER, operation, server.unit]
+    done = subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, timeout=180)
+    with server.service.journal.open("a") as journal:
+        journal.write(done.stderr)
+    if done.returncode and not may_fail:
+        raise RuntimeError(done.stderr)

@@ -1,0 +1,89 @@
+"""Decisions of the start guard, and the controller's comparison of stopped members."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.decision import Peer, Situation, decide
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_refusals
+from messages import codes_in
+
+EMPTY = DataSet(age=0)
+RDB = DataSet(500, True, replication_id="x", offset=100, age=60)
+AOF = DataSet(500, True, age=60, is_aof=True)
+NEWER = RDB._replace(offset=200, age=1)
+
+
+def follower(data, host="b", **flags):
+    return Peer(host, data, is_follower=True, **flags)
+
+
+def primary(keys, **fields):
+    return Peer("b", DataSet(keys, bool(keys), replication_id="y", **fields), is_primary=True, is_upstream=True)
+
+
+def case(data, *peers, missing=(), **options):
+    return Situation(data, list(peers), list(missing), **options)
+
+
+CASES = {
+    "current files": (case(NEWER, follower(RDB)), "START"),
+    "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
+    "deletions are newer data": (case(RDB, follower(NEWER._replace(keys=1))), "RECOVER b"),
+    "Redis 6 forgot its ID": (case(RDB, follower(NEWER._replace(replication_id="y", offset=5))), "RECOVER b"),
+    "AOF after a crash": (case(AOF._replace(origin="complete"), follower(NEWER)), "START"),
+    "AOF after a power loss": (case(AOF, follower(NEWER)), "RECOVER b"),
+    "replica disconnected long ago": (case(AOF, follower(NEWER._replace(age=900, keys=600))), "START"),
+    "loading replica": (case(RDB, follower(EMPTY, is_loading=True), is_overdue=True), "WAIT_FOR_LOAD"),
+    "missing replica": (case(RDB, missing="b"), "WAIT"),
+    "replica stays down": (case(RDB, missing="b", is_overdue=True), "START"),
+    "clean shutdown": (case(RDB._replace(origin="complete"), missing="b"), "START"),
+    "no data and no replica": (case(EMPTY, missing="b", is_overdue=True), "BLOCK"),
+    "cache without persistence": (case(EMPTY, missing="b", is_overdue=True, is_persistent=False), "START"),
+    "first run": (case(EMPTY, missing="b", request=state.START), "START"),
+    "recovery source vanished": (case(RDB, missing="b", request=state.RECOVER, is_overdue=True), "BLOCK"),
+    "failover expected": (case(RDB, follower(NEWER), has_sentinels=True), "WAIT"),
+    "no Sentinel quorum": (case(RDB, follower(NEWER), has_sentinels=True, is_overdue=True), "RECOVER b"),
+    "failover done": (case(AOF, primary(490, fork_offset=9, uptime=900), has_sentinels=True), "JOIN b"),
+    "empty replica was promoted": (case(RDB, primary(0, fork_offset=1), has_sentinels=True), "BLOCK"),
+    "unrelated primary": (case(RDB, primary(9), follower(RDB, "c")), "START"),
+    "replica boots first": (case(RDB, is_replica=True), "JOIN"),
+    "emptied primary": (case(RDB, primary(3), is_replica=True), "BLOCK"),
+    "flushed primary": (case(RDB, primary(0, previous_id="x", fork_offset=150), is_replica=True), "JOIN b"),
+    "expired keys": (case(RDB, primary(3, expired=490), is_replica=True), "JOIN b"),
+    "missed two failovers": (case(RDB, primary(3, fork_offset=900, uptime=900), is_replica=True), "JOIN b"),
+    "drained queue": (case(AOF, primary(0, uptime=900), is_replica=True), "JOIN b"),
+}
+
+
+@pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
+def test_decision(situation, expected):
+    decision = decide(situation)
+    assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "primary_of_second", "confirmed", "codes"),
+    [
+        (NEWER, RDB, "a", False, []),
+        (AOF, AOF, "a", False, []),
+        (RDB, NEWER, "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
+        (RDB, NEWER, "a", True, []),
+        (EMPTY, EMPTY, "b", False, []),
+        (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
+    ],
+)
+def test_compares_stopped_members(first, second, primary_of_second, confirmed, codes):
+    observed = {
+        host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
+        for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
+    }
+    assert codes_in(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
+
+
+def test_override_applies_once_and_expires(tmp_path, monkeypatch):
+    monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
+    (tmp_path / "unit.override").touch()
+    assert [state.take_request("unit") for _ in range(2)] == [state.OVERRIDE, None]
+    monkeypatch.setattr(state, "OVERRIDE_LIFETIME_SECONDS", -1)
+    (tmp_path / "unit.override").touch()
+    assert state.take_request("unit") is None
