@@ -1,7 +1,7 @@
 ---
-minor_changes:
+added:
   - Redis Cluster - ``cistern_confirm`` reassigns the slots of a lost shard. A node that lost only ``nodes.conf`` keeps its keys.
-bugfixes:
+fixed:
   - Redis Cluster - copy function libraries before moving slots, and refuse conflicting libraries and missing ACL users.
   - Redis Cluster - refuse to move more data to a node than its ``maxmemory`` allows, with any eviction policy.
   - Redis Cluster - refuse a live address change that would disconnect the cluster bus, and reconnect nodes at new addresses.

@@ -54,7 +54,9 @@ class ActionModule(InventoryCheck):
     def _check_data(self, endpoints):
         args, hostvars = self._task.args, self.vars["hostvars"]
         observed = {node["host"]: hostvars.raw_get(node["host"]).get(self._register()) or {} for node in endpoints}
-        is_maintenance = args.get("names") or any(boolean(args.get(name, False)) for name in ("upgrading", "rotating"))
+        is_maintenance = args.get("names") or any(
+            map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
+        )
         confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
         return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
 

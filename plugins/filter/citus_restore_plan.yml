@@ -35,7 +35,6 @@ DOCUMENTATION:
     confirm:
       description: The value of C(cistern_confirm).
       type: raw
-      default: []
 EXAMPLES: |
   - name: Show what would be restored
     ansible.builtin.debug:

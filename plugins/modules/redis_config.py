@@ -141,7 +141,7 @@ def take(module, want: Want):
         # in check mode the first phase has reported the file, and has not written it
         steps = restarts(steps, want, with_file=not module.check_mode)
     actions = [step for step in steps if step["do"] != "report"]
-    result = {
+    result: dict = {
         "diff": diffs(actions, want, have),
         "notes": notes(want, have),
         "steps": [describe(step) for step in actions],

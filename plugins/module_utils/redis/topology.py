@@ -111,7 +111,7 @@ def node_state(info) -> NodeState:
         "link": info.get("master_link_status") == "up",
         "syncs": bool(int(info.get("master_sync_in_progress", 0))),
         "loading": bool(int(info.get("loading", 0))),
-        **data_sets.parse_info(info),  # type: ignore[typeddict-item]
+        **data_sets.parse_info(info),
         "is_recovery_source": any(each["ip"] == data_sets.DOWNLOAD_ADDRESS for each in attached),
         "priority": int(info.get("slave_priority", 100)),
         "replicas": [endpoint_key(each["ip"], each["port"]) for each in attached if each.get("state") == "online"],

@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 LATEST = "latest"
 
 
-def plan(to, found, nodes, journals, source="", database="", confirm=()):
+def plan(to, found, nodes, journals, source="", database="", confirm=None):
     """Return {errors, point, nodes: {host: Plan}}; `journals` are {host: how far a restore is there}."""
     to = str(to)  # YAML makes a date of a time
     begun = {each["point"] for each in journals.values() if not is_open(each)}

@@ -21,7 +21,7 @@ class Progress(ActionBase):
         """Run the module with these options to the end of its work; what it may take is its option `seconds`."""
         began, last_message = time.monotonic(), None
         limit, total = int(args.get("seconds", 3600)), {"steps": [], "changed": False}
-        notes = []
+        notes: list[str] = []
         while True:
             args["seconds"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)

@@ -144,7 +144,7 @@ def inventory(mode="standalone", **own):
     """Return the arguments of app_env.file for app1: a deployment `cache` of redis1, redis2 and redis3."""
     names = ["redis1", "redis2", "redis3"]
     nodes = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate(names, 1)]
-    deployment = {"mode": mode, "initial_primary": "redis2", "nodes": nodes, "sentinels": []}
+    deployment = {"name": "cache", "mode": mode, "initial_primary": "redis2", "nodes": nodes, "sentinels": []}
     if mode == "standalone":
         deployment.update(initial_primary="redis1", nodes=nodes[:1])
     if mode == "sentinel":

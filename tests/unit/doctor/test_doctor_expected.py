@@ -60,6 +60,8 @@ def test_what_a_node_has_is_called_after_its_version_and_its_cluster():
             "log": "/var/log/postgresql/postgresql-17-main.log",
             "addresses": ["10.0.0.1"],
             "port": 5433,
+            "database": "chat",
+            "data_dir": "/var/lib/postgresql/17/main",
             "certificates": ["/etc/ssl/cistern-citus/node.crt", "/etc/ssl/cistern-citus/ca.crt"],
             "packages": ["postgresql-17", "postgresql-17-citus-13.2"],
         },

@@ -46,7 +46,8 @@ def test_a_sentinel_is_reached_anew_after_its_restart(link, monkeypatch):
     monkeypatch.setattr(sentinel, "_reconnect", lambda _want: new)
     monkeypatch.setattr(sentinel, "quorum", lambda client, _name: "" if client in (old, new) else "nobody")
     have = {"monitors": {"cache": {}}, "version": "7.0.15", "running_version": "7.0.15"}
-    sentinel.apply({"do": "restart", "phase": "restart", "unit": "redis-sentinel.service", "why": []}, {}, have, link)
+    want = {"unit": "redis-sentinel.service", "files": []}
+    sentinel.apply({"do": "restart", "phase": "restart", "unit": want["unit"], "why": []}, want, have, link)
     assert old.commands == [("SENTINEL", "FLUSHCONFIG")] and link.client is new
     sentinel.apply({"do": "unmonitor", "phase": "change", "name": "cache"}, {}, have, link)
     assert new.commands == [("SENTINEL", "REMOVE", "cache")]

@@ -169,7 +169,7 @@ def test_a_run_is_told_of_certificates_that_are_due_where_nothing_answers(monkey
         raise Refused("nothing answers")
 
     monkeypatch.setattr(drift, "unreachable", lambda want: [])
-    monkeypatch.setattr(drift, "planned", refuses)
+    monkeypatch.setattr(drift, "observe", refuses)
     monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "observe", refuses)
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}

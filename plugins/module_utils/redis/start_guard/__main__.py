@@ -35,7 +35,8 @@ def read_settings(path):
 
 class Guard:
     def __init__(self, unit):
-        self.unit, self.job = unit, json.loads(state.read(unit, "json") or "")
+        _comment, _, job = (state.read(unit, "json") or "").partition("\n")
+        self.unit, self.job = unit, json.loads(job)
         self.settings = read_settings(self.job["conf"])
         self.messages: list[str] = []
 

@@ -57,7 +57,8 @@ class Peers:
     def _query(self, host):
         for endpoint in self.members[host]:
             timeouts = {"seconds": QUERY_TIMEOUT_SECONDS, "connect_seconds": QUERY_TIMEOUT_SECONDS}
-            client = Client(*endpoint.split(), password=self.settings.get("requirepass"), **timeouts)
+            address, port = endpoint.split()
+            client = Client(address, port, password=self.settings.get("requirepass"), **timeouts)
             with contextlib.suppress(*ERRORS), contextlib.closing(client):
                 info = client.info()
                 if not info["loading"]:
