@@ -108,4 +108,6 @@ def test_standalone_server_with_keys_cannot_join(network):
     deployment.variables["redis_mode"] = "cluster"
     assert Message("CLUSTER_JOINING_NODE_HAS_KEYS", server.name, 1) in server.observe()["wrong"]
     server.service.stop()
+    assert server.observe()["wrong"] == [Message("REDIS_CLUSTER_MODE_CHANGED", server.name, 1)]
+    deployment.variables["cistern_confirm"] = deployment.name
     assert server.observe()["node"]["keys"] == 1

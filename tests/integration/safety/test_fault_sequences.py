@@ -10,15 +10,17 @@ import contextlib
 import itertools
 import os
 import shutil
+import sys
 import tempfile
 import time
 from pathlib import Path
+from unittest import mock
 
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
-from hypothesis import HealthCheck, Phase, event, note, settings, stateful
+from hypothesis import HealthCheck, Phase, event, given, note, settings, stateful
 from hypothesis import strategies as st
 from local_deployment import Deployment
 from local_host import LocalNetwork, ModuleFailed
@@ -93,6 +95,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
     def __init__(self, network, mode):
         super().__init__()
         self.network, self.mode, self.numbers, self.removed = network, mode, itertools.count(), []
+        self.is_provisioned = False
 
     @stateful.initialize(appendonly=st.booleans())
     def provision(self, appendonly):
@@ -107,9 +110,13 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
             self.save(self.members.index(member))
             shutil.copytree(member.data_directory, member.host.path("stale"))
         self.write(0)
+        self.is_provisioned = True
 
     def teardown(self):
-        self.network.close()
+        """End every sequence with a converge, so that no fault goes unchecked."""
+        with contextlib.closing(self.network):
+            if self.is_provisioned and not sys.exception():
+                self.converge()
 
     @property
     def members(self):
@@ -255,9 +262,11 @@ def test_converge_preserves_keys(mode):
     stateful.run_state_machine_as_test(lambda: DeploymentMachine(LocalNetwork(), mode), settings=SETTINGS)
 
 
-def test_finds_lost_keys_when_the_guard_is_disabled(monkeypatch):
-    monkeypatch.setattr(safety, "guard", lambda *_: [])
-    with pytest.raises(KeysLost):
-        stateful.run_state_machine_as_test(
-            lambda: DeploymentMachine(LocalNetwork(), "standalone"), settings=settings(SETTINGS, max_examples=100)
-        )
+@SETTINGS
+@given(appendonly=st.booleans())
+def test_detects_lost_keys_when_the_guard_is_disabled(appendonly):
+    with contextlib.closing(LocalNetwork()) as network, mock.patch.object(safety, "guard", return_value=[]):
+        machine = DeploymentMachine(network, "standalone")
+        machine.provision(appendonly=appendonly)
+        with pytest.raises(KeysLost):
+            machine.change_settings({"maxmemory": "2mb"})

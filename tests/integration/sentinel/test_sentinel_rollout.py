@@ -51,6 +51,7 @@ def test_moved_replica_can_be_promoted(cache):
 
     cache.validate()
     assert "REDIS_RECONNECT_REPLICA" in codes_in(replica.configure()["steps"])
+    cache.configure()
     assert all("reset" in result["phases"] for result in cache.configure_sentinels())
     sentinel.configure("restart")
     for result in cache.configure_sentinels("reset"):
