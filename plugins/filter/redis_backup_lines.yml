@@ -7,9 +7,8 @@ DOCUMENTATION:
   version_added: 0.1.0
   options:
     _input:
-      description: The backups, as M(cistern.core.redis_restore) returns them.
-      type: list
-      elements: dict
+      description: The backups, as M(cistern.core.redis_restore) returns them, or a dictionary of such lists by host name.
+      type: raw
       required: true
 EXAMPLES: |
   - name: Show the backups

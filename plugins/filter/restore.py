@@ -1,7 +1,10 @@
 """Filters of a restore. As in env.py, each imports itself what it alone needs."""
 
 import time
+from collections.abc import Mapping
 
+from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -49,7 +52,8 @@ def redis_restore_source(backup):
 
 
 def redis_backup_lines(snapshots):
-    """Return backups as lines for an operator, the newest first."""
+    """Return backups as lines for an operator, the newest first. `snapshots` may be {host: snapshots}."""
+    snapshots = listing.merge(snapshots) if isinstance(snapshots, Mapping) else snapshots
     return [_line(each) for each in snapshots] or ["[BACKUP_REPOSITORY_EMPTY] there is no backup"]
 
 
@@ -60,6 +64,8 @@ def _line(snapshot):
     reach = f", any second from {since} to {until}" if snapshot.get("aof_since") else ""
     more = reach + (", verified" if snapshot.get("verified") else "")
     more += ", kept as the way back from a restore" if snapshot.get("kept") else ""
+    more += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
+    more += f", shrunk: {shrink.describe(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
     # of a cluster
     if snapshot.get("spread", 0) > APART_SECONDS:
         more += f", its shards up to {snapshot['spread'] / 60:.0f} minutes apart"

@@ -8,6 +8,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import Programs
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 
 DOCUMENTATION = r"""
 module: redis_backup
@@ -15,6 +16,8 @@ short_description: Take a backup of a Redis deployment now, by the unit that its
 description:
   - Starts the unit and waits until it has ended. The instance of the deployment that has the turn takes the backup; the
     others say why they do not.
+  - If O(confirm) names the deployment, the backup is accepted as good even if the data has shrunk sharply.
+extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
@@ -43,6 +46,7 @@ SPEC = {
     "unit": {"type": "str", "required": True},
     "result": {"type": "path", "required": True},
     "moment": {"type": "int"},
+    **CONFIRM_OPTION,
 }
 
 
@@ -55,9 +59,8 @@ def main():
             changed=True, steps=[f"[BACKUP_CREATE] start {unit}: where the instance has the turn, a backup is taken"]
         )
     before = _read(path)
-    if module.params.get("moment"):
-        text = json.dumps({"set": module.params["moment"]})
-        Programs(unit, os.path.dirname(path)).lay("request.json", text.encode())
+    request = {"set": module.params["moment"], "confirm": [target.strip() for target in module.params["confirm"]]}
+    Programs(unit, os.path.dirname(path)).lay("request.json", json.dumps(request).encode())
     try:
         systemd.do("start", unit, seconds=None)
     except RuntimeError as error:
@@ -70,6 +73,8 @@ def main():
         module.fail_json(
             msg=f"[BACKUP_JOB_NO_RESULT] No backup: {unit} ended and left no result; see journalctl -u {unit}", steps=[]
         )
+    if found.get("warning"):
+        module.warn(found["warning"])
     module.exit_json(changed=found["took"], steps=[found["text"]], took=found["took"], snapshot=found["snapshot"])
 
 

@@ -300,6 +300,20 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: warning}
             exp_annotations: {values: '<sessions><10%>'}
+  - name: 'RedisBackupShrunk: continues after a second empty backup, until the data is back'
+    interval: 1m
+    input_series:
+      - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '60x60'}
+      - {series: 'cistern_redis_backup_shrunk_ratio{job="node", instance="redis2", deployment="cache"}', values: '0.1x10 1x50'}
+      - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '0x60'}
+      - {series: 'cistern_redis_backup_shrunk_ratio{job="node", instance="redis3", deployment="cache"}', values: '0x60'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RedisBackupShrunk
+        exp_alerts:
+          - exp_labels: {deployment: cache, severity: warning}
+            exp_annotations: {values: '<cache><10%>'}
+      - {eval_time: 20m, alertname: RedisBackupShrunk, exp_alerts: []}
   - name: 'RedisBackupShrunk: half of them, a few, the first one, and a host that knows an older one'
     interval: 1m
     input_series:

@@ -42,13 +42,26 @@ def backup_settings(network, name="cache", **settings):
 def install_backups(deployment):
     """Create the repository of a converged deployment, and return {host name: BackupJobs}."""
     jobs = {instance.name: BackupJobs(instance) for instance in deployment.instances}
-    first = jobs[deployment.instances[0].name]
-    first.run("init")
-    [key] = (first.repository / "keys").iterdir()
-    name, content = weaken_key(key.read_text(), deployment.variables["redis_backup"]["password"])
-    key.unlink()
-    key.with_name(name).write_text(content)
+    for job in jobs.values():
+        if not job.repository.exists():
+            job.run("init")
+            [key] = (job.repository / "keys").iterdir()
+            name, content = weaken_key(key.read_text(), job.instance.hostvars["redis_backup"]["password"])
+            key.unlink()
+            key.with_name(name).write_text(content)
     return jobs
+
+
+def restore_across_members(jobs, primary, backup="latest"):
+    """Restore as the role does when each member has its own repository. A rename replaces the controller's copy."""
+    listings = {name: job.list() for name, job in jobs.items()}
+    if transfer := jobs[primary].restore(backup, check=True, listings=listings).get("transfer"):
+        holder = jobs[transfer["host"]]
+        export = {"unit": holder.unit, "state": str(holder.state), "dest": str(holder.host.path("/run/export"))}
+        Path(export["dest"]).touch()
+        holder.host.run("redis_backup_export", {**export, "backup": transfer["id"], "moment": transfer["moment"]})
+        os.rename(export["dest"], transfer["path"])
+    return jobs[primary].restore(backup, listings=listings)
 
 
 def run_until_killed(function):
@@ -122,14 +135,17 @@ class BackupJobs:
         arguments = {"unit": self._unit_of("now"), "result": str(self.state / "now.json"), **options}
         return self.host.run("redis_backup", arguments, check)
 
-    def restore(self, backup="latest", check=False, **request):
+    def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
         variables = self.instance.role_variables()
-        variables.values.update(request, redis_restore_from=backup)
+        variables.values.update(request, redis_restore_from=backup, __redis_restore_listings=listings)
         module = "cistern.core.redis_restore"
-        [task] = [task for task in role_files.read("redis", "tasks/restore.yml") if module in task]
+        [task] = role_files.read("redis", "tasks/restore_module.yml")
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
             return self.host.run("redis_restore", variables.evaluate(task[module]), check)
+
+    def list(self):
+        return self.restore("")["snapshots"]
 
     def snapshots(self):
         return {path.name for path in self.repository.glob("snapshots/*")}

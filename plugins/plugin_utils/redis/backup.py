@@ -4,6 +4,7 @@ import posixpath
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_calendar
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import unfit_for_backups, within
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import SHORTEST_PASSWORD, integer, label_of
@@ -122,6 +123,7 @@ def _keep(declared):
 def check(instances):
     """Yield (refuse, sentence, names of hosts) about the deployments beside each other."""
     declared: dict = {}
+    spread_clusters = set()
     for name, members in by_deployment(instances).items():
         written = [each.values.get(NAME) or {} for each in members]
         hosts = [each.name for each in members]
@@ -134,6 +136,8 @@ def check(instances):
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
             declared[name] = (written[0]["repository"], hosts)
+        if modes.of(members[0].mode()).has_slots and len({each.machine for each in members}) > 1:
+            spread_clusters.add(name)
     paths = {name: _path(repository) for name, (repository, _hosts) in declared.items()}
     for name, (repository, hosts) in declared.items():
         for other in list(declared)[: list(declared).index(name)]:
@@ -143,7 +147,13 @@ def check(instances):
                     f"{shown(repository)}; give each its own"
                 )
                 yield True, text, [*declared[other][1], *hosts]
-        if repository.startswith("/"):
+        if repository.startswith("/") and name in spread_clusters:
+            text = (
+                f"[BACKUP_REPOSITORY_NOT_SHARED] deployment {name}: {repository} is a local directory, so no machine "
+                "would have all shards of a cluster backup; use a remote repository such as sftp: or s3:"
+            )
+            yield True, text, hosts
+        elif repository.startswith("/"):
             text = (
                 f"[BACKUP_REPOSITORY_LOCAL] deployment {name}: {repository} is on the machines themselves, "
                 "unless it is a mount from elsewhere: "

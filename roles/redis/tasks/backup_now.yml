@@ -16,6 +16,7 @@
     unit: "{{ __redis_backup_unit }}@now.service"
     result: "/var/lib/cistern/redis-backup/{{ __redis_name }}/now.json"
     moment: "{{ __redis_backup_moment if __redis_mode.has_slots else omit }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_backup_taken
   when: redis_deployment == redis_backup_now and __redis_is_backed_up
 

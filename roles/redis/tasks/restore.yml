@@ -27,38 +27,53 @@
   when: redis_deployment != redis_restore
   tags: [redis, redis_restore]
 
-# of a cluster one host does it, and sends each key to the primary of its slot
-- name: Restore | Restore into the primary
-  cistern.core.redis_restore:
-    deployment: "{{ __redis_restore_deployment }}"
-    unit: "{{ __redis_backup_unit }}"
-    state: "/var/lib/cistern/redis-backup/{{ __redis_name }}"
-    backup: "{{ redis_restore_from | default('') }}"
-    source: "{{ __redis_restore_source }}"
-    series: "{{ redis_restore_source | default(redis_deployment, true) }}"
-    only: "{{ __redis_restore_chosen.only }}"
-    without: "{{ __redis_restore_chosen.without }}"
-    password: "{{ redis_password }}"
-    sentinel_password: "{{ __redis_sentinel_password if __redis_is_replicated else '' }}"
-  register: __redis_restored
-  tags: [redis, redis_restore]
-
 - name: Restore | List the backups
-  ansible.builtin.debug:
-    msg: "{{ __redis_restored.snapshots | cistern.core.redis_backup_lines }}"
-  when: __redis_restored.snapshots is defined
-  run_once: true
+  ansible.builtin.import_tasks: restore_module.yml
+  vars:
+    __redis_restore_action: List the backups
+    __redis_restore_selector: ''
+  when: not __redis_restore_is_requested or __redis_restore_is_per_member
   tags: [redis, redis_restore]
 
-- name: Restore | Fail where there was no primary
-  ansible.builtin.assert:
-    that: >-
-      ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_restored.acted', 'defined')
-      | selectattr('__redis_restored.acted') | list != []
-    fail_msg: "{{ __redis_restore_nobody }}"
-    quiet: true
-  run_once: true
+- name: Restore | Collect the listings of all members
+  ansible.builtin.set_fact:
+    __redis_restore_listings: >-
+      {{ dict(__redis_restore_results | selectattr('1.snapshots', 'defined') | map('first')
+              | zip(__redis_restore_results | selectattr('1.snapshots', 'defined') | map(attribute='1.snapshots')))
+         if __redis_restore_is_per_member else none }}
   tags: [redis, redis_restore]
+
+- name: Restore | Show the backups
+  ansible.builtin.debug:
+    msg: "{{ (__redis_restore_listings or __redis_restored.snapshots) | cistern.core.redis_backup_lines }}"
+  when:
+    - not __redis_restore_is_requested
+    - not __redis_backup_is_shared or inventory_hostname == __redis_restore_members | select('in', ansible_play_hosts) | first
+  tags: [redis, redis_restore]
+
+- name: Restore | Copy the backup to the primary
+  ansible.builtin.include_tasks:
+    file: restore_transfer.yml
+    apply:
+      tags: [redis, redis_restore]
+  when: __redis_restore_is_requested and __redis_restore_is_per_member and not ansible_check_mode
+  tags: [redis, redis_restore]
+
+- name: Restore | Restore the backup
+  when: __redis_restore_is_requested
+  tags: [redis, redis_restore]
+  block:
+    - name: Restore | Restore the backup
+      ansible.builtin.import_tasks: restore_module.yml
+
+    # A host that has failed has already reported the real cause.
+    - name: Restore | Fail if no host has restored the backup
+      ansible.builtin.assert:
+        that: __redis_restore_results | selectattr('1.acted', 'defined') | selectattr('1.acted') | list != []
+        fail_msg: "{{ __redis_restore_nobody }}"
+        quiet: true
+      when: __redis_restore_members | difference(ansible_play_hosts) == []
+      run_once: true
 
 - name: Check the health of the deployment
   ansible.builtin.import_tasks: health.yml

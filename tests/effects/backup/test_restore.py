@@ -29,7 +29,9 @@ def test_point_in_time_recovery_survives_crash(sessions, playbook):
     client.set("after", 1)
     assert sessions.run("take")["took"]
 
-    run = playbook.run({"redis_restore": "sessions", "redis_restore_from": str(target)}, name="redis_restore")
+    # Here and below, backups from earlier tests may have had more keys.
+    request = {"redis_restore": "sessions", "redis_restore_from": str(target), "cistern_confirm": "sessions"}
+    run = playbook.run(request, name="redis_restore")
     assert Message("RESTORE_LOAD", time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(target))) in run.messages
     assert contents(client) == expected
     faults.kill(sessions.instance)
@@ -44,7 +46,7 @@ def test_refuses_backup_from_newer_redis(cache, sessions, playbook):
     if not sessions.snapshots():
         sessions.run("take")
     request = {"redis_restore": "cache", "redis_restore_from": "latest", "redis_restore_source": "sessions"}
-    run = playbook.run(request, fails=True, name="redis_restore")
+    run = playbook.run({**request, "cistern_confirm": "cache"}, fails=True, name="redis_restore")
     assert Message("BACKUP_RDB_VERSION_UNSUPPORTED") in run.messages
     assert contents(client) == before
     assert client.set("writable", 1)
@@ -61,7 +63,7 @@ def test_drill_restores_only_into_designated_deployment(cache, sessions, playboo
     client = refill(cache)
     expected = contents(client)
     backup = cache.run("take")["snapshot"]["id"]
-    request = {"redis_drill": "sessions", "redis_drill_source": "cache"}
+    request = {"redis_drill": "sessions", "redis_drill_source": "cache", "cistern_confirm": "sessions"}
     refused = playbook.run(request, name="redis_drill", fails=True)
     assert Message("RESTORE_TARGET_NOT_DISPOSABLE", "sessions1") in refused.messages
 

@@ -44,7 +44,7 @@ def test_backup_restores_all_shards(playbook, cluster, spare):
     data, rules = cluster.populate(600), cluster.acl_rules()
     repository = Backups(cluster.nodes[0], spare)
     earlier_snapshots = set(repository.snapshots())
-    playbook.run({"redis_backup_now": "feed"}, name="redis_backup")
+    playbook.run({"redis_backup_now": "feed", "cistern_confirm": "feed"}, name="redis_backup")
     assert len(set(repository.snapshots()) - earlier_snapshots) == 3
     cluster.flush()
     cluster.client().set("stray", 1)

@@ -58,7 +58,7 @@ def test_restores_backup_without_failover(playbook, cache):
     fill(client, 200)
     assert client.wait(2, 30000) == 2
     saved = contents(client)
-    playbook.run({"redis_backup_now": "cache"}, name="redis_backup")
+    playbook.run({"redis_backup_now": "cache", "cistern_confirm": "cache"}, name="redis_backup")
     client.flushall()
     client.set("written-after-backup", 1)
 

@@ -9,7 +9,8 @@ import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
 from local_backups import backup_settings, install_backups, kill_current_process, run_until_killed
 from local_cluster import LocalCluster
-from messages import Message
+from local_host import ModuleFailed
+from messages import Message, raises
 from waiting import wait_for
 
 
@@ -91,3 +92,30 @@ def test_backup_is_complete_if_a_primary_crashes(cluster, jobs):
     cluster.flush()
     jobs["feed1"].restore()
     cluster.assert_data(data)
+
+
+def test_emptied_shard_does_not_displace_the_good_backup(cluster, jobs):
+    def back_up(minute):
+        cluster.wait_for_replication()
+        settings = cluster.deployment.variables["redis_backup"]
+        settings.update(schedule=f"*-01-01 00:{minute}", keep={"last": 1})
+        for job in jobs.values():
+            job.configure()
+        assert run_together(jobs, "take") == 3
+        return jobs["feed1"].list()[0]["id"]
+
+    data = cluster.populate(900)
+    for number, primary in enumerate(cluster.primaries()):
+        code = f"#!lua name=lib{number}\nredis.register_function('f{number}', function() return 1 end)"
+        primary.call("FUNCTION", "LOAD", code)
+    good = back_up(10)
+    cluster.primaries()[1].call("FLUSHALL")
+    # A repeated run in the same schedule interval, then a regular one.
+    assert good != back_up(10) != back_up(20)
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}", "cistern_confirm=feed"):
+        jobs["feed1"].restore()
+    jobs["feed1"].restore(good)
+    cluster.assert_data(data)
+    for node in cluster.nodes:
+        assert len(node.call("FUNCTION", "LIST")) == 3
+        assert node.call("INFO", "persistence")["rdb_changes_since_last_save"] == 0

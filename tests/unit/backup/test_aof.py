@@ -156,7 +156,7 @@ def test_the_way_back_from_a_restore_is_not_meant_by_a_time_it_reaches():
 
 def test_what_was_asked_for_outlives_the_rules_of_the_schedule():
     called = []
-    restic = types.SimpleNamespace(call=lambda *words: called.append(words))
+    restic = types.SimpleNamespace(call=lambda *words: called.append(words), snapshots=lambda _series: [])
     take._forget(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))
     common = ("forget", "--host", "cache", "--tag")
     more = ("--group-by", "host", "--keep-tag", "verified")

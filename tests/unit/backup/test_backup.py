@@ -185,6 +185,7 @@ def asked(monkeypatch, tmp_path):
         class Fake:
             def __init__(self, **_options):
                 self.params = {"unit": "backup@take.service", "result": str(tmp_path / "take.json")}
+                self.params.update(moment=None, confirm=[])
                 self.check_mode = check_mode
 
             def exit_json(self, **result):

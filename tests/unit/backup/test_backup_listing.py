@@ -5,7 +5,7 @@ import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing, retention
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -127,3 +127,39 @@ def test_a_list_has_all_and_the_one_that_is_meant(wanted, name):
     found = listing.main(job)
     assert found["text"] == Message("BACKUP_LIST", 1) and [each["id"] for each in found["snapshots"]] == ["aaaa0003"]
     assert (found["snapshot"] or {}).get("id") == name
+
+
+# -- shrunk backups
+
+
+def list_hourly(*tag_lists):
+    """Return the listing of snapshots that were taken an hour apart. Their IDs count from 0, the oldest."""
+    return listing.listed([snapshot(n, f"2026-11-28T{n:02}:00:00Z", *tags.split()) for n, tags in enumerate(tag_lists)])
+
+
+@pytest.mark.parametrize(
+    ("older", "newer", "measure"),
+    [
+        ("keys=5000", "keys=2500", None),
+        ("keys=5000", "keys=2499", "keys"),
+        ("keys=3 bytes=9000000", "keys=3 bytes=4000000", "bytes"),
+        ("keys=5200 databases=0:5000+3:200", "keys=5000 databases=0:5000", "keys in database 3"),
+        ("keys=5200 databases=0:5000+3:200", "keys=5000", None),
+        ("keys=5000", "keys=0 accepted", None),
+        ("keys=5000", "keys=0 kept", None),
+    ],
+)
+def test_detects_shrunk_backup(older, newer, measure):
+    assert (list_hourly(older, newer)[0]["shrunk"] or {}).get("measure") == measure
+
+
+def test_retention_keeps_the_last_good_and_the_newest_accepted_backup():
+    found = list_hourly("keys=900 taken=1", "keys=800 taken=2", "keys=0 taken=3 accepted", "keys=0 taken=4")
+    assert retention.keep_options(found) == ["--keep-tag", "redis,keys=0,taken=3"]
+    found = list_hourly("keys=900", "keys=800 bytes=7", "keys=0 taken=3")
+    assert retention.keep_options(found)[1::2] == ["redis,keys=0,taken=3", "redis,keys=800,bytes=7"]
+
+
+def test_prefers_the_local_copy_of_a_mounted_repository():
+    found = list_hourly("keys=1")
+    assert [each["stored_on"] for each in listing.merge({"a": found, "b": found, "c": found}, "b")] == ["b"]

@@ -183,6 +183,8 @@ class Server:
         if command == "SELECT":
             self.number = words[1]
             return "OK"
+        if words == ("CONFIG", "GET", "save"):
+            return ["save", self.world.have["settings"].get("save", "")]
         found = self.keys.get(self.number, {})
         if command == "RANDOMKEY":
             self.draws = self.draws or sorted(found)
@@ -379,6 +381,7 @@ HELD = [(each, f"{DOWN} 1000005000") for each in (S1, S2, S3)]
 RELEASED = [(each, f"{DOWN} 5000") for each in (S1, S2, S3)]
 LOADED = [("redis1", f"REPLICAOF 127.0.0.1 {PORT}"), ("redis1", "REPLICAOF NO ONE")]
 FETCHED = [*(("program", "fetch 3810fb4c"), ("source", "login  "), ("source", "begin"), ("source", "leave out [] []"))]
+WRITTEN = [(f"redis{number}", "BGSAVE") for number in (1, 2, 3)]
 OPENED = [REFUSES["take"], ("redis1", "CONFIG REWRITE")]
 
 
@@ -386,8 +389,7 @@ def test_what_could_fail_comes_before_what_changes_something(restored):
     world, error = restored()
     assert error is None
     saved = [("redis1", "BGSAVE"), ("program", "store")]
-    written = [("redis1", "BGSAVE")]  # it has save points
-    expected = [*FETCHED, *HELD, REFUSES["refuse"], *saved, *LOADED, *written, *OPENED, *RELEASED, ("source", "end")]
+    expected = [*FETCHED, *HELD, REFUSES["refuse"], *saved, *LOADED, *WRITTEN, *OPENED, *RELEASED, ("source", "end")]
     assert world.texts() == expected
     assert world.is_as_before() and world.way_back() == "4e00c3e7"
     rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_from=4e00c3e7")
@@ -398,7 +400,7 @@ def test_what_could_fail_comes_before_what_changes_something(restored):
 def test_the_journal_is_there_from_the_way_back_until_writes_are_taken(restored):
     world, _error = restored()
     there = [(name, text) for name, text, journal in world.done if journal]
-    assert there == [*LOADED, ("redis1", "BGSAVE")]
+    assert there == [*LOADED, *WRITTEN]
 
 
 def test_a_server_that_keeps_nothing_is_left_without_a_file(restored):
@@ -650,7 +652,7 @@ BEGUN = {
 def test_a_run_that_goes_on_keeps_the_way_back(restored):
     world, error = restored(change={"have": BEGUN})
     assert error is None and world.is_as_before() and world.way_back() == "4e00c3e7"
-    assert world.texts() == [*FETCHED, *LOADED, ("redis1", "BGSAVE"), *OPENED, *RELEASED, ("source", "end")]
+    assert world.texts() == [*FETCHED, *LOADED, *WRITTEN, *OPENED, *RELEASED, ("source", "end")]
 
 
 @pytest.mark.parametrize(

@@ -79,7 +79,7 @@ def module(monkeypatch, tmp_path):
             def __init__(self, servers, _programs, want, _have, report):
                 self.servers, self.want, self.report, self.way_back = servers, want, report, ""
 
-            def take(self, steps):
+            def take(self, steps, _check_keys):
                 for step in steps:
                     if take and step["do"] == "load":
                         raise take

@@ -40,8 +40,9 @@ def main(job):
             raise
     of = clock(moment or found["at"])
     text = f"[RESTORE_FETCH] backup {found['id']} of {of} is here and whole: {manifest['keys']} keys"
-    more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "redis": manifest["redis"]}
-    return {"text": text, "folder": folder, "snapshot": found, "memory": manifest["memory"], **more}
+    more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
+    more.update(redis=manifest["redis"], memory=manifest["memory"])
+    return {"text": text, "folder": folder, "snapshot": found, **more}
 
 
 def _part(found, was):

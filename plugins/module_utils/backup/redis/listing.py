@@ -3,12 +3,14 @@
 import re
 from datetime import datetime
 
+from .. import shrink
 from ..errors import BackupFailed
 from ..moments import clock, moment
 from . import sets
 
-KEPT, VERIFIED = "kept", "verified"
-NUMBERS = ("keys", "bytes", "rdb", "aof_since", "aof_until", "aof_bytes")
+KEPT, VERIFIED, ACCEPTED = "kept", "verified", "accepted"
+# "taken" is the time in milliseconds. It identifies a snapshot even after a new tag has changed the ID.
+NUMBERS = ("keys", "bytes", "rdb", "aof_since", "aof_until", "aof_bytes", "taken")
 
 
 def main(job):
@@ -41,9 +43,9 @@ def chosen(found, wanted):
         raise BackupFailed(f"[BACKUP_NOT_FOUND] there is no backup {wanted}; the newest one is {newest}")
     # the first that was taken after it, of those whose append-only file reaches back so far
     reaches = [each for each in taken if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
-    if reaches:
-        return {**reaches[-1], "moment": int(until)}
     before = [each for each in taken if each["at"] <= until]
+    if reaches:
+        return {**reaches[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
     if not before:
         raise BackupFailed(
             f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest one is of {clock(taken[-1]['at'])}"
@@ -51,14 +53,57 @@ def chosen(found, wanted):
     return before[0]
 
 
+def _find_baseline(earlier):
+    """Return {id, keys} of the newest backup that has not shrunk. The key count at a moment is compared with it."""
+    good = [each for each in earlier if not each.get("shrunk") and "keys" in each]
+    return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
+
+
 def listed(snapshots):
     """Return {id, was, at, verified, kept, host, redis} and NUMBERS of each, as far as they are known; newest first.
 
     One that is `kept` is the way back from a restore: it is meant by its id alone. The copies of a cluster's shards are
-    one, see sets.merged().
+    one, see sets.merged(). A backup that follows a sharp drop has `shrunk`, see shrink.find_shrunk().
     """
-    # by the moment: hosts may have times of several zones, and a zone two in a year
-    return sorted(sets.merged(list(map(_of, snapshots))), key=lambda each: each["at"], reverse=True)
+    return _sort_and_mark(sets.merged(list(map(_of, snapshots))))
+
+
+def merge(listings, preferred=None):
+    """Combine {host: result of listed()} into one listing, and add the host that has each backup as `stored_on`.
+
+    Hosts that mount the same directory report the same backups. Those count as stored on `preferred`.
+    """
+    hosts = sorted(listings, key=lambda host: host == preferred)
+    unique = {each["was"]: {**each, "stored_on": host} for host in hosts for each in listings[host]}
+    return _sort_and_mark(unique.values())
+
+
+def _sort_and_mark(backups):
+    found = sorted(backups, key=lambda each: (each["at"], each.get("taken", 0)), reverse=True)
+    shrunk = find_shrunk(found)[0]
+    return [{**each, "shrunk": shrunk.get(each["id"])} for each in found]
+
+
+def find_shrunk(found):
+    """Apply shrink.find_shrunk() to the complete backups of a listing."""
+    return shrink.find_shrunk(usable(found), _compare)
+
+
+def _compare(older, newer):
+    # INFO omits empty databases.
+    emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
+    return shrink.find_drop(_amounts(older, {}), _amounts(newer, emptied))
+
+
+def _amounts(backup, emptied):
+    """A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss."""
+    databases = {**emptied, **backup.get("databases", {})}
+    shards = [part for part in backup.get("parts", ()) if "keys" in part]
+    return {
+        **{name: backup[name] for name in ("keys", "bytes") if name in backup},
+        **{f"keys in database {number}": keys for number, keys in databases.items()},
+        **{f"keys in slots {','.join(part[sets.SLOTS])}": part["keys"] for part in shards},
+    }
 
 
 def usable(found):
@@ -75,9 +120,16 @@ def _of(snapshot):
         "at": seconds(snapshot["time"]),
         "verified": float(tags.get(VERIFIED, 0)),
         "kept": KEPT in (snapshot.get("tags") or []),
+        ACCEPTED: ACCEPTED in (snapshot.get("tags") or []),
+        **({"databases": _parse_databases(tags["databases"])} if "databases" in tags else {}),
         **{name: int(tags[name]) for name in NUMBERS if name in tags},
         **{name: tags[name] for name in ("redis", "host", "set", sets.SLOTS) if name in tags},
     }
+
+
+def _parse_databases(tag):
+    """Return {database number as a string: keys} for a tag value such as "0:5000+3:20"."""
+    return {number: int(keys) for number, keys in re.findall(r"(\d+):(\d+)", tag)}
 
 
 def seconds(text):

@@ -4,6 +4,7 @@ Each instance reports what the repository has, whoever put it there, so that a h
 """
 
 from ...host import atomic
+from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import exposition, period
 from .listing import listed, usable
@@ -13,6 +14,7 @@ METRICS = {
     "timestamp_seconds": "When the newest backup of the deployment was taken.",
     "keys": "Keys of the newest backup.",
     "previous_keys": "Keys of the backup before it.",
+    "shrunk_ratio": "Fraction of the data left in the newest backup after a sharp shrink; otherwise 1.",
     "bytes": "Size of the newest backup, as the server wrote it.",
     "snapshots": "Backups that the repository has.",
     "verified_timestamp_seconds": "When a backup of the deployment was last verified; 0 is never.",
@@ -56,6 +58,7 @@ def text(deployment, facts, periods):
         "timestamp_seconds": newest.get("at"),
         "keys": newest.get("keys"),
         "previous_keys": previous.get("keys"),
+        "shrunk_ratio": shrink.ratio(newest.get("shrunk")) if newest else None,
         "bytes": newest.get("bytes"),
         "snapshots": len(snapshots),
         "verified_timestamp_seconds": max([0, *own, *(each.get("verified", 0) for each in snapshots)]),

@@ -52,6 +52,7 @@ def _one(copies):
         "spread": max(each["at"] for each in parts) - min(each["at"] for each in parts),
         "verified": min(each["verified"] for each in parts),
         "kept": parts[0]["kept"],
+        "accepted": all(each["accepted"] for each in parts),
         "redis": max(each.get("redis", "") for each in parts),
         "host": f"{len(parts)} shards",
         **_numbers(parts),

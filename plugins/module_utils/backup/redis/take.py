@@ -13,9 +13,9 @@ from ...redis.election import answers, elect
 from ...redis.local_client import redis
 from ..errors import BackupFailed, NotReachable
 from ..metrics import last_moment
-from . import aof, metrics, rdb, samples, sets, shards
+from . import aof, metrics, rdb, retention, samples, sets, shards
 from .keyspace import keyspace
-from .listing import VERIFIED, listed
+from .listing import ACCEPTED, VERIFIED, listed, usable
 
 DUMP, MANIFEST = "dump.rdb", "manifest.json"
 SCHEDULED, MANUAL = "scheduled", "manual"
@@ -26,6 +26,8 @@ TAGS = ("keys", "bytes", "redis", "rdb", "host", "aof_since", "aof_until", "aof_
 FIRST = "first"
 # How long that one waits for the others to be stored before old ones are forgotten.
 WHOLE_SECONDS = 1800
+# Repeated runs in one schedule interval use the following seconds as their set numbers.
+REPEAT_SECONDS = 60
 
 
 def main(job):
@@ -33,11 +35,12 @@ def main(job):
     with job.locked():
         begun, whose = time.time(), None
         try:
-            of_set = {"set": _moment(job)} if job.has_slots else {}
+            request = job.request() if job.verb == "now" else {}
+            of_set = {"set": _moment(job, request)} if job.has_slots else {}
             whose = _whose(job)
             job.clean()
             text, latency = (
-                _take(job, begun, of_set)
+                _take(job, begun, of_set, job.deployment in request.get("confirm", ()))
                 if whose.mine
                 else (f"[BACKUP_SKIPPED] nothing to do here: {text_of(whose.why)}", {})
             )
@@ -48,13 +51,20 @@ def main(job):
             forget_copy(job)
         run = {"ok": True, "at": begun, "seconds": time.time() - begun, "took": whose.mine, "reachable": True}
         newest = metrics.report(job, run={**run, **latency})
-    return {"text": text, "took": whose.mine, "snapshot": newest}
+    warning = retention.describe_shrink(job.deployment, newest) if whose.mine else ""
+    return {"text": text, "took": whose.mine, "snapshot": newest, "warning": warning}
 
 
-def _moment(job):
+def _moment(job, request):
     """Return the moment by which the copies of all shards are one backup: that of the schedule, or an operator's."""
-    wanted = job.request().get("set") if job.verb == "now" else last_moment(job.schedule, time.time())
+    wanted = request.get("set") if job.verb == "now" else last_moment(job.schedule, time.time())
     return int(wanted or time.time())
+
+
+def _find_unused_set(job, moment):
+    """Return a set number for `moment` that no complete backup has: new copies would replace those of that backup."""
+    complete = [int(each["id"], 16) for each in usable(listed(job.restic.snapshots(job.series))) if "parts" in each]
+    return max((each + 1 for each in complete if moment <= each < moment + REPEAT_SECONDS), default=moment)
 
 
 def _whose(job):
@@ -88,17 +98,20 @@ def connect(job):
     return of_database
 
 
-def _take(job, begun, of_set):
+def _take(job, begun, of_set, is_accepted):
     if connect(job)(0).info("persistence").get("loading"):
         raise BackupFailed("[BACKUP_SERVER_LOADING] the server still loads its data")
-    manifest, snapshot = copied(job, MANUAL if job.verb == "now" else SCHEDULED, **of_set)
+    tags = [MANUAL if job.verb == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
+    unused = {"set": _find_unused_set(job, of_set["set"])} if of_set and job.verb != "now" else of_set
+    manifest, snapshot = copied(job, *tags, **unused)
     text = (
         f"[BACKUP_CREATE] {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} bytes, "
         f"in {time.time() - begun:.1f} s as {snapshot[:8]}"
     )
     if not job.has_slots:
         _forget(job)
-    elif job.verb != "now" and sets.serves_first(sets.ranges_of(manifest)):
+    # The other shards may not join a repeated run, so it must not wait for them.
+    elif job.verb != "now" and unused == of_set and sets.serves_first(sets.ranges_of(manifest)):
         text += _forget_sets(job, manifest["set"])
     return text, {"worst": manifest["latency"]["worst"]}
 
@@ -167,6 +180,8 @@ def forget_copy(job):
 def store(job, manifest, at, *tags):
     """Put the copy into the repository and return the id of its snapshot; what lists need stands in its tags."""
     noted_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
+    databases = "+".join(f"{number}:{keys}" for number, keys in manifest["keyspace"]["after"].items())
+    noted_tags += [f"databases={databases}", f"taken={int(at * 1000)}"]
     words = ["backup", "--host", job.series]
     words += [word for tag in ("redis", *tags, *noted_tags) for word in ("--tag", tag)]
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(at))
@@ -176,13 +191,15 @@ def store(job, manifest, at, *tags):
 
 def _forget(job, *tags):
     """Forget by the rules of the deployment, over all its hosts, what was taken by schedule; what was asked for stays a
-    week, the one that was verified last and the way back from a restore stay whatever the rules say.
+    week, the one that was verified last and the way back from a restore stay whatever the rules say. So do the
+    backups that retention.keep_options() protects.
     """
+    protected = retention.keep_options(listed(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]
     for tag, keep, more in ((MANUAL, MANUAL_KEEP, []), (SCHEDULED, rules, ["--prune"])):
         of = ",".join(("redis", tag, *tags))
         words = ["forget", "--host", job.series, "--tag", of, "--group-by", "host", "--keep-tag", VERIFIED]
-        job.restic.call(*words, *keep, *more)
+        job.restic.call(*words, *protected, *keep, *more)
 
 
 def _forget_sets(job, moment):

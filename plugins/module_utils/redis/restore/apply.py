@@ -9,7 +9,7 @@ import time
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
@@ -23,7 +23,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan im
     describe,
     fits,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import ADDRESS, DUMP, Source, keyspace
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
+    ADDRESS,
+    DUMP,
+    Source,
+    has_data,
+    keyspace,
+    persist,
+)
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 # Seconds: a transfer that does not move for so long has ended; what a large data set takes in all.
@@ -46,14 +53,20 @@ class Restore:
         self._clients: dict = {}
         self._had: dict = {}
 
-    def take(self, steps):
-        """Take all of them; raises Failed with what is left where one fails."""
+    def take(self, steps, check_keys=None):
+        """Take all of them; raises Failed with what is left where one fails.
+
+        `check_keys` receives the key count of the fetched backup before anything changes, and may raise LosesData.
+        """
+        self._check_keys = check_keys
         self._undo_killed()
         try:
             for step in steps:
                 self.step = step
                 getattr(self, step["do"])(step)
                 self.report(describe(step, self.want, self.servers.hosts, self.servers.sentinels))
+        except LosesData:
+            raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
             raise self._failed(with_default("[RESTORE_FAILED]", error)) from error
         finally:
@@ -108,14 +121,19 @@ class Restore:
     # -- before anything is touched
 
     def fetch(self, _step):
-        found = self.programs.run("fetch", {**self._meant(), "source": self.want["source"]})
+        path = self.want["snapshot"].get("path")
+        if not path:
+            found = self.programs.run("fetch", {**self._meant(), "source": self.want["source"]})
+            path = os.path.join(found["folder"], DUMP)
         folder = f"{self.programs.state}.restore"
         shutil.rmtree(folder, ignore_errors=True)
         os.makedirs(folder, mode=0o700)
-        os.rename(os.path.join(found["folder"], DUMP), os.path.join(folder, DUMP))
+        os.rename(path, os.path.join(folder, DUMP))
         settings = self.have["settings"]
         login = (settings.get("masteruser", ""), settings.get("masterauth", ""))
         self.source = Source(folder, login, settings).__enter__()
+        if self._check_keys:
+            self._check_keys(sum(keyspace(self.source.client).values()))
         self.source.leave_out(self.want["only"], self.want["without"])
         self._had = self.source.client.info("keyspace")
         memory = int(self.source.client.info("memory")["used_memory_dataset"])
@@ -164,9 +182,10 @@ class Restore:
 
     def save(self, _step):
         client = self._client(self.me)
-        if keyspace(client):
-            self.way_back = self._saved(client)
-            self.report(f"[RESTORE_ROLLBACK_POINT] the way back: -e redis_restore_from={self.way_back}")
+        if has_data(client):
+            saved = self._saved(client)
+            self.way_back = self.way_back or saved
+            self.report(f"[RESTORE_ROLLBACK_POINT] the way back: -e redis_restore_from={saved}")
         restore_observe.write(self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back})
 
     def _saved(self, client):
@@ -213,19 +232,8 @@ class Restore:
     def follow(self, _step):
         deployment = self.servers.deployment
         redis_topology.wait_in_sync(self.servers.look, {**deployment, "me": None}, self.me, ALL)
-        client, until = self._client(self.me), time.monotonic() + ALL
-        while True:
-            state = client.info("persistence")
-            busy = [name for name in ("aof_rewrite_in_progress", "aof_rewrite_scheduled") if int(state.get(name, 0))]
-            if not busy and state.get("aof_last_bgrewrite_status", "ok") == "ok":
-                break
-            if time.monotonic() > until or (not busy and state["aof_last_bgrewrite_status"] != "ok"):
-                raise Failed(
-                    "[RESTORE_AOF_REWRITE_FAILED] the server cannot write its append-only file anew; see its log"
-                )
-            time.sleep(0.1)
-        if self.have["settings"].get("save"):
-            redis_server.save(client)
+        for endpoint in self.servers.hosts:
+            persist(self._client(endpoint))
 
     def compare(self, _step):
         for endpoint, host in self.servers.hosts.items():

@@ -9,13 +9,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 
 class Want(typing.TypedDict):
     deployment: Deployment
-    # the backup, {id, at, keys, bytes, redis}
+    # the backup, {id, at, keys, bytes, redis, shrunk}; `path` is its RDB file if it comes from another member
     snapshot: dict[str, typing.Any]
     # regular expressions of keys: what is restored of them, and what is left out; all where both are empty
     only: list[str]
     without: list[str]
     # a repository of another deployment, with its secrets; None is its own
     source: dict[str, typing.Any] | None
+    confirm: list[str]
 
 
 class Journal(typing.TypedDict, total=False):

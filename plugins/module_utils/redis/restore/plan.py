@@ -17,9 +17,11 @@ The next run of the same does what is left; the journal keeps it from taking hal
 
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.hazards import STEP_HAZARDS
 
 REPLICAS, LAG = "min-replicas-to-write", "min-replicas-max-lag"
 # More than anybody has of either.
@@ -46,12 +48,14 @@ def plan(want: Want, have: Have) -> list[Step]:
     closed = int(have["settings"][REPLICAS])
     if closed < MARK:
         steps.append({"do": "close", "to": closed + MARK})
-    if not (have["journal"] or {}).get("snapshot"):
+    # A restart ends the write block of an interrupted restore, so the server may have new data.
+    if closed < MARK or not (have["journal"] or {}).get("snapshot"):
         steps.append({"do": "save"})
     steps += [{"do": "load"}, {"do": "follow"}, {"do": "compare"}, {"do": "open", "to": closed % MARK}]
     steps += [
         {"do": "release", "endpoint": each, "to": value % PATIENCE} for each, value in have["patience"].items() if value
     ]
+    safety.guard(steps, STEP_HAZARDS, want, have)
     return steps
 
 

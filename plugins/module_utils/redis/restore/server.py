@@ -123,6 +123,26 @@ def keyspace(client):
     return {int(name[2:]): of["keys"] for name, of in client.info("keyspace").items() if name.startswith("db")}
 
 
+def has_data(client):
+    """Whether a server has keys or function libraries."""
+    return bool(keyspace(client) or client.info("memory").get("number_of_libraries"))
+
+
+def persist(client):
+    """Wait until a server's files contain its current data. Older files would undo the restore at the next start."""
+    until = time.monotonic() + LOAD_SECONDS
+    while True:
+        state = client.info("persistence")
+        busy = [name for name in ("aof_rewrite_in_progress", "aof_rewrite_scheduled") if int(state.get(name, 0))]
+        if not busy and state.get("aof_last_bgrewrite_status", "ok") == "ok":
+            break
+        if time.monotonic() > until or not busy:
+            raise Failed("[RESTORE_AOF_REWRITE_FAILED] a server cannot rewrite its append-only file; see its log")
+        time.sleep(0.1)
+    if client.execute_command("CONFIG", "GET", "save")[1]:
+        redis_server.save(client)
+
+
 def _is_out(key, keeps, drops):
     return (keeps and not any(each.fullmatch(key) for each in keeps)) or any(each.fullmatch(key) for each in drops)
 

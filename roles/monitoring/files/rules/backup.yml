@@ -102,9 +102,12 @@ groups:
           / (cistern_redis_backup_previous_keys >= on () group_left () cistern:threshold:backup_shrunk_keys)
           and cistern_redis_backup_timestamp_seconds >= on (deployment) group_left () deployment:redis_backup_newest:seconds)
           < on () group_left () cistern:threshold:backup_shrunk_share
+          or min by (deployment) (cistern_redis_backup_shrunk_ratio
+          and cistern_redis_backup_timestamp_seconds >= on (deployment) group_left () deployment:redis_backup_newest:seconds)
+          < on () group_left () cistern:threshold:backup_shrunk_share
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The newest backup of {{ $labels.deployment }} has {{ $value | humanizePercentage }} of the keys of the one before it.
-          description: Keys were deleted or have expired. Older backups have them until they are forgotten by the rules of keep.
+          summary: The newest backup of {{ $labels.deployment }} has {{ $value | humanizePercentage }} of the data of an earlier one.
+          description: Keys were deleted or have expired. The last backup before the drop does not expire until you restore or confirm it.
           runbook_url: docs/alerts/RedisBackupShrunk.md

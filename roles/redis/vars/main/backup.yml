@@ -188,6 +188,14 @@ __redis_backup_now_error: >-
           ~ __redis_backed_up_deployments | join(' or ') }}
 
 # -- a restore
+__redis_restore_is_requested: "{{ redis_restore_from | default('', true) != '' }}"
+# A local directory holds only the backups that its own host took.
+__redis_restore_is_per_member: >-
+  {{ __redis_backup_is_local and __redis_is_replicated and __redis_backup_nodes | length > 1 and __redis_restore_source is none }}
+__redis_restore_members: "{{ __redis_deployment.nodes | map(attribute='host') | select('in', ansible_play_hosts_all) | list }}"
+# [host, its last result of redis_restore]
+__redis_restore_results: >-
+  {{ __redis_restore_members | zip(__redis_restore_members | map('extract', hostvars) | map(attribute='__redis_restored', default={})) | list }}
 __redis_restore_deployment: >-
   {{ dict(__redis_deployment, me=__redis_me.endpoint) if __redis_backup_is_shared else __redis_restore_alone }}
 # one by itself may listen on its own machine alone
@@ -224,7 +232,7 @@ __redis_restore_errors: >-
 __redis_restore_nobody: >-
   {{ ('[RESTORE_NOT_PERFORMED] No host has restored the backup into ' ~ redis_restore ~ ': ' ~ ansible_play_hosts_all | map('extract', hostvars)
       | selectattr('__redis_restored.why', 'defined') | map(attribute='__redis_restored.why') | reject('search', 'RESTORE_ON_OTHER_HOST') | unique
-      | join('; ') | default('it failed, as stands above', true) ~ '. Run this again then.')
+      | join('; ') ~ '. Run this again then.')
      if __redis_mode.has_slots
      else '[RESTORE_NO_PRIMARY] No instance of ' ~ redis_restore ~ ' that answers is primary, so nothing was restored. Who is primary says '
           ~ 'playbooks/doctor.yml; run this again then.' }}

@@ -8,11 +8,11 @@ import time
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import DUMP, Source
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import DUMP, Source, has_data, persist
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import describe, fits, parts
@@ -39,12 +39,15 @@ class Restore:
     def way_back(self):
         return self.journal.get("way_back", "")
 
-    def take(self, steps):
-        """Take all of them; raises Failed with what is left where one fails."""
+    def take(self, steps, check_keys=None):
+        """Take all of them; raises Failed with what is left where one fails. For `check_keys`, see ../apply.py."""
+        self._check_keys = check_keys
         try:
             for step in steps:
                 getattr(self, step["do"])(step)
                 self.report(describe(step, self.want))
+        except LosesData:
+            raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
             raise self._failed(error) from error
         finally:
@@ -73,7 +76,7 @@ class Restore:
 
     def fetch(self, _step):
         """Bring all parts here before anything is touched; each is proven by the program that fetches it."""
-        snapshot, memory = self.want["snapshot"], []
+        snapshot, memory, keys = self.want["snapshot"], [], 0
         shutil.rmtree(self._folder, ignore_errors=True)
         for number, part in enumerate(parts(snapshot)):
             which = {"part": part["was"]} if "parts" in snapshot else {}
@@ -88,6 +91,9 @@ class Restore:
             os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
             shutil.rmtree(found["folder"], ignore_errors=True)
             memory.append(found["memory"])
+            keys += found["keys"]
+        if self._check_keys:
+            self._check_keys(keys)
         if not (self.want["only"] or self.want["without"]):
             fits(self.want, self.have, memory)
 
@@ -103,9 +109,10 @@ class Restore:
         self._sender = Sender(self.nodes, self._door.password)
 
     def save(self, _step):
-        if self._sender.keys():
-            self.journal["way_back"] = self.programs.run("save")["id"]
-            self.report(f"[RESTORE_ROLLBACK_BACKUP] the way back: -e redis_restore_from={self.way_back}")
+        if any(has_data(self.nodes.client(each)) for each in set(self._sender.serving())):
+            saved = self.programs.run("save")["id"]
+            self.journal.setdefault("way_back", saved)
+            self.report(f"[RESTORE_ROLLBACK_BACKUP] the way back: -e redis_restore_from={saved}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
         restore_observe.write(self.programs.state, self.journal)
 
@@ -118,8 +125,11 @@ class Restore:
         with Source(self._path(step["part"]), ("", self._door.password), self.have["settings"]) as source:
             source.leave_out(self.want["only"], self.want["without"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
-            if step["part"] == 0:
-                self._sender.functions(source.client)
+            if conflict := self._sender.functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
+                self.report(
+                    f"[RESTORE_FUNCTION_CONFLICT] The function libraries of {part.get('host')} conflict with those of "
+                    f"another shard and were not restored ({conflict}). Load them with FUNCTION LOAD."
+                )
             self._sent += self._sender.send(source.client, part["slots"])
             self._sender.compare(source.client, part["slots"])
 
@@ -132,6 +142,8 @@ class Restore:
                 f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - lacks} keys, and {self._sent} "
                 "were sent"
             )
+        for endpoint in shape.answering(self.nodes.observe()):
+            persist(self.nodes.client(endpoint))
 
     def _follow(self):
         """Wait until the replicas that answer have what was sent."""

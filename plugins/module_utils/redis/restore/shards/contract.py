@@ -18,6 +18,7 @@ class Want(typing.TypedDict):
     only: list[str]
     without: list[str]
     source: dict[str, typing.Any] | None
+    confirm: list[str]
 
 
 class Journal(typing.TypedDict, total=False):

@@ -18,11 +18,28 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, guard
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, shape
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Step, Want
 
 EVERY = [f"0-{redis_slots.COUNT - 1}"]
+
+
+def _assess_empty(_step, want, have):
+    return hazards.assess_replacement(want["name"], want["snapshot"], have["journal"])
+
+
+STEP_HAZARDS = {
+    "fetch": HARMLESS,
+    "close": Hazard(Effect.BLOCKS_WRITES, safeguard=hazards.UNBLOCKED),
+    "save": HARMLESS,
+    "empty": Hazard(Effect.DESTROYS_DATA, _assess_empty, hazards.SAVED_FIRST),
+    "send": Hazard(Effect.DESTROYS_DATA, safeguard=hazards.SAVED_FIRST),
+    "compare": HARMLESS,
+    "open": HARMLESS,
+}
 
 
 def idle(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
@@ -58,11 +75,14 @@ def plan(want: Want, have: Have) -> list[Step]:
     if problems:
         raise Refused("; ".join(problems))
     steps: list[Step] = [{"do": "fetch"}, {"do": "close"}]
-    if not (have["journal"] or {}).get("snapshot"):
+    # Restarts end the write block of an interrupted restore, so the nodes may have new data.
+    if not have["closed"] or not (have["journal"] or {}).get("snapshot"):
         steps.append({"do": "save"})
     steps.append({"do": "empty"})
     steps += [{"do": "send", "part": number} for number in range(len(parts(want["snapshot"])))]
-    return [*steps, {"do": "compare"}, {"do": "open"}]
+    steps += [{"do": "compare"}, {"do": "open"}]
+    guard(steps, STEP_HAZARDS, want, have)
+    return steps
 
 
 def fits(want: Want, have: Have, memory: list[int]) -> None:
@@ -104,6 +124,6 @@ def describe(step: Step, want: Want) -> str:
         "save": "[RESTORE_SAVE_CURRENT_DATA] save the present data of each shard into the repository: the way back",
         "empty": "[RESTORE_FLUSH] remove the present data",
         "send": f"[RESTORE_SEND_KEYS] load {which} on {me} and send each key{less} to the node of its slot",
-        "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until its replicas have them",
+        "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until all nodes have saved them",
         "open": "[RESTORE_ALLOW_WRITES] let users write again",
     }[step["do"]]

@@ -93,14 +93,23 @@ class Sender:
             if one != other and one and value.digest(source.execute_command, key) == one:
                 raise Failed(f"[RESTORE_VALUE_MISMATCH] {key} is another value than that of the backup")
 
-    def functions(self, source) -> None:
-        """Have each primary know the functions of the backup, and no others. Before 7.0 there are none."""
+    def functions(self, source, policy="FLUSH") -> str:
+        """Copy the source's function libraries (Redis 7.0 and later) to each primary with a FUNCTION RESTORE policy.
+
+        Return the server's error if another library already defines one of the functions, otherwise ''.
+        """
         try:
             dumped = source.execute_command("FUNCTION", "DUMP")
         except redis_server.RedisError:
-            return
-        for endpoint in dict.fromkeys(self.serving()):
-            self.writer(endpoint).execute_command("FUNCTION", "RESTORE", dumped, "FLUSH")
+            return ""
+        try:
+            for endpoint in dict.fromkeys(self.serving()):
+                self.writer(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
+        except redis_server.RedisError as error:
+            if "already exists" not in str(error):
+                raise
+            return str(error)
+        return ""
 
     def empty(self) -> None:
         for endpoint in dict.fromkeys(self.serving()):

@@ -1,4 +1,5 @@
 have:
+  closed: true
   journal: {users: {}, snapshot: 6b0ac240, way_back: 6b0ac111}
   nodes: {f4: {answers: false, why: connection refused}}
 steps:

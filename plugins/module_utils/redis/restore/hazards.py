@@ -1,0 +1,36 @@
+"""Hazards of the steps of a restore into one primary. shards/plan.py has those of a cluster."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+
+SAVED_FIRST = "The current data is saved to the repository first."
+UNBLOCKED = "Writes are allowed again after success and after a rollback; a rerun finishes an interrupted restore."
+
+
+def assess_replacement(deployment, snapshot, journal):
+    """Yield the risk of restoring a shrunk backup, unless an interrupted run has already begun to restore it."""
+    drop = snapshot.get("shrunk")
+    if drop and (journal or {}).get("snapshot") != snapshot["id"]:
+        when = " at the requested time" if snapshot.get("moment") else ""
+        yield Risk(
+            f"[RESTORE_BACKUP_SHRUNK] Backup {snapshot['id']} has {drop['after']} {drop['measure']}{when}, down from "
+            f"{drop['before']}.",
+            f"Restore the last backup before the drop with -e redis_restore_from={drop['from']} instead.",
+            deployment,
+        )
+
+
+def _assess_load(_step, want, have):
+    return assess_replacement(want["deployment"]["name"], want["snapshot"], have["journal"])
+
+
+STEP_HAZARDS = {
+    "fetch": HARMLESS,
+    "hold": Hazard(Effect.BLOCKS_WRITES, safeguard="Failover is resumed after success and after a rollback."),
+    "close": Hazard(Effect.BLOCKS_WRITES, safeguard=UNBLOCKED),
+    "save": HARMLESS,
+    "load": Hazard(Effect.DESTROYS_DATA, _assess_load, SAVED_FIRST),
+    "follow": HARMLESS,
+    "compare": HARMLESS,
+    "open": HARMLESS,
+    "release": HARMLESS,
+}

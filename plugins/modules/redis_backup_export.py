@@ -1,0 +1,77 @@
+#!/usr/bin/python
+"""Write a backup from this host's repository to an RDB file."""
+
+import os
+import shutil
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import SPARE, Programs
+
+DOCUMENTATION = r"""
+module: redis_backup_export
+short_description: Write a Redis backup from this host's repository to an RDB file
+description:
+  - Verifies the backup in a temporary server first. The file is not encrypted.
+  - The role uses it to transfer a backup to the primary when each member has its own repository.
+author: Cistern (@cistern)
+version_added: 0.1.0
+options:
+  unit: {description: "Name of the instance's backup units, without the operation.", type: str, required: true}
+  state: {description: The state directory of the backup units., type: path, required: true}
+  backup: {description: The ID of the backup., type: str, required: true}
+  moment: {description: "A Unix time at which to cut the AOF, or 0 to use the snapshot.", type: int, default: 0}
+  dest: {description: An existing file to overwrite. It keeps its owner and mode., type: path, required: true}
+"""
+EXAMPLES = r"""
+- name: Export a backup
+  cistern.core.redis_backup_export:
+    unit: cistern-redis-backup-redis
+    state: /var/lib/cistern/redis-backup/redis
+    backup: 3810fb4c
+    dest: "{{ temporary_file.path }}"
+"""
+RETURN = r"""
+steps: {description: The steps that were applied., type: list, returned: always}
+"""
+
+SPEC = {
+    "unit": {"type": "str", "required": True},
+    "state": {"type": "path", "required": True},
+    "backup": {"type": "str", "required": True},
+    "moment": {"type": "int", "default": 0},
+    "dest": {"type": "path", "required": True},
+}
+
+
+def export(params):
+    request, dest = {"from": params["backup"], "moment": params["moment"]}, params["dest"]
+    found = Programs(params["unit"], params["state"]).run("fetch", request)
+    try:
+        path = os.path.join(found["folder"], "dump.rdb")
+        free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + SPARE
+        if free < needed:
+            raise Refused(
+                f"[BACKUP_NO_SPACE] {os.path.dirname(dest)} has {free >> 20} MiB free, but the export needs "
+                f"{needed >> 20} MiB; free disk space first"
+            )
+        # With O_CREAT, fs.protected_regular would deny root another user's file in /var/tmp.
+        with open(path, "rb") as source, open(os.open(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file:
+            shutil.copyfileobj(source, file)
+    finally:
+        shutil.rmtree(found["folder"], ignore_errors=True)
+    return found["text"]
+
+
+def main():
+    os.umask(0o022)
+    module = AnsibleModule(argument_spec=SPEC)
+    try:
+        module.exit_json(changed=True, steps=[export(module.params)])
+    except (Refused, OSError) as error:
+        module.fail_json(msg=with_context("Nothing was restored", with_default("[RESTORE_FAILED]", error)), steps=[])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,74 @@
+---
+# Copies the selected backup from the member that has it to the primary, through the controller.
+
+- name: Restore | Note the backup units of each member
+  ansible.builtin.set_fact:
+    __redis_transfer_job: {unit: "{{ __redis_backup_unit }}", state: "/var/lib/cistern/redis-backup/{{ __redis_name }}"}
+
+- name: Restore | Select the backup and check the plan
+  ansible.builtin.import_tasks: restore_module.yml
+  vars:
+    __redis_restore_action: Select the backup and check the plan
+  check_mode: true
+
+- name: Restore | Transfer the backup
+  when: __redis_restored.transfer is defined
+  vars:
+    __redis_transfer: "{{ __redis_restored.transfer }}"
+  block:
+    # A file of the login user lets fetch stream it. With become, fetch would hold it in memory.
+    - name: Restore | Create a temporary file on the member that has the backup
+      ansible.builtin.tempfile:
+        path: /var/tmp
+        prefix: cistern-restore-
+      become: false
+      delegate_to: "{{ __redis_transfer.host }}"
+      register: __redis_transfer_remote
+
+    - name: Restore | Export the backup
+      cistern.core.redis_backup_export:
+        unit: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.unit }}"
+        state: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.state }}"
+        backup: "{{ __redis_transfer.id }}"
+        moment: "{{ __redis_transfer.moment }}"
+        dest: "{{ __redis_transfer_remote.path }}"
+      delegate_to: "{{ __redis_transfer.host }}"
+
+    - name: Restore | Create a private directory on the controller
+      ansible.builtin.tempfile:
+        state: directory
+        prefix: cistern-restore-
+      become: false
+      delegate_to: localhost
+      register: __redis_transfer_local
+
+    - name: Restore | Download the backup
+      ansible.builtin.fetch:
+        src: "{{ __redis_transfer_remote.path }}"
+        dest: "{{ __redis_transfer_local.path }}/dump.rdb"
+        flat: true
+      become: false
+      delegate_to: "{{ __redis_transfer.host }}"
+
+    - name: Restore | Upload the backup to the primary
+      ansible.builtin.copy:
+        src: "{{ __redis_transfer_local.path }}/dump.rdb"
+        dest: "{{ __redis_transfer.path }}"
+        decrypt: false
+        mode: '0600'
+      diff: false
+  always:
+    - name: Restore | Remove the copy on the controller
+      ansible.builtin.file:
+        path: "{{ __redis_transfer_local.path }}"
+        state: absent
+      become: false
+      delegate_to: localhost
+      when: __redis_transfer_local.path is defined
+
+    - name: Restore | Remove the exported file
+      ansible.builtin.file:
+        path: "{{ __redis_transfer_remote.path }}"
+        state: absent
+      delegate_to: "{{ __redis_transfer.host }}"
+      when: __redis_transfer_remote.path is defined

@@ -1,0 +1,135 @@
+"""The last good backup survives a data loss, and a restore finds it on any member (cases A4 and A5)."""
+
+import pytest
+from local_backups import backup_settings, install_backups, restore_across_members
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from local_keys import wait_for_keys, write_keys
+from messages import Message, raises
+from waiting import wait_for
+
+LIBRARY = "#!lua name={0}\nredis.register_function('{0}', function() return 1 end)"
+
+
+def create(network, size=1, shared=True, **variables):
+    deployment = Deployment(network, size, redis_backup=backup_settings(network, keep={"last": 1}), **variables)
+    for instance in [] if shared else deployment.instances:
+        instance.variables["redis_backup"] = backup_settings(network, instance.name) | {"password": "the same on all"}
+    return deployment.converge(), install_backups(deployment)
+
+
+def list_libraries(server):
+    return sorted(library[1] for library in server.call("FUNCTION", "LIST"))
+
+
+def test_emptied_backup_does_not_displace_the_good_one(network):
+    deployment, jobs = create(network)
+    server, job = deployment.instances[0], jobs["cache1"]
+    write_keys(server, 5000)
+    good = job.run("take")["snapshot"]["id"]
+    server.call("FLUSHALL")
+    results = [job.run("take") for _ in range(4)]
+    assert [each["keys"] for each in job.list()] == [0, 0, 5000]
+    assert results[-1]["warning"] == Message("BACKUP_SHRUNK", good, 5000)
+    assert job.metrics()["shrunk_ratio"] == 0
+
+    server.call("SET", "new", 1)
+    for selector, check in (("latest", True), ("latest", False), ("2100-01-01 00:00", False)):
+        with pytest.raises(ModuleFailed) as refusal:
+            job.restore(selector, check=check)
+        assert refusal.value == Message("RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}")
+        assert str(refusal.value).endswith("cistern_confirm=cache")
+    replaced = job.restore(cistern_confirm="cache")["way_back"]
+    assert server.call("DBSIZE") == 0
+    job.restore(good)
+    assert server.call("DBSIZE") == 5000
+    job.restore(replaced)
+    assert server.call("DBSIZE") == 1
+
+    job.back_up(confirm=["cache"])
+    assert job.metrics()["shrunk_ratio"] == 1
+    assert job.restore(check=True)["acted"]
+
+
+def test_point_in_time_after_the_loss_needs_confirmation(network):
+    deployment, jobs = create(network, redis_config={"appendonly": True, "aof-timestamp-enabled": True})
+    server, job = deployment.instances[0], jobs["cache1"]
+
+    def finish_second():
+        now = server.client().time()[0]
+        wait_for(lambda: server.client().time()[0] > now + 1)
+        return str(now + 1)
+
+    write_keys(server, 500)
+    good = job.run("take")["snapshot"]["id"]
+    before = finish_second()
+    server.call("FLUSHALL")
+    after = finish_second()
+    server.call("SET", "new", 1)
+    job.run("take")
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={good}"):
+        job.restore(after)
+    assert server.call("DBSIZE") == 1
+    job.restore(before)
+    assert server.call("DBSIZE") == 500
+
+
+def test_restores_functions_and_saves_the_replaced_ones(network):
+    deployment, jobs = create(network)
+    server, job = deployment.instances[0], jobs["cache1"]
+    server.call("FUNCTION", "LOAD", LIBRARY.format("old"))
+    job.run("take")
+    server.call("FUNCTION", "FLUSH")
+    server.call("FUNCTION", "LOAD", LIBRARY.format("new"))
+    replaced = job.restore()["way_back"]
+    assert list_libraries(server) == ["old"]
+    job.restore(replaced)
+    assert list_libraries(server) == ["new"]
+
+
+@pytest.mark.parametrize("mode", ["replication", "sentinel"])
+def test_restores_from_the_member_that_has_the_backup(network, mode):
+    deployment, jobs = create(network, 3, shared=False, redis_mode=mode)
+    primary, first, second = deployment.instances
+    for sentinel in deployment.sentinels:
+        sentinel.call("SENTINEL", "DEBUG", "INFO-PERIOD", 1000)
+
+    def back_up(replica, count):
+        primary.call("FLUSHALL")
+        write_keys(primary, count) if count else None
+        wait_for_keys([replica], count)
+        return jobs[replica.name].run("take")["snapshot"]["id"]
+
+    back_up(first, 500)
+    first.service.stop()
+    newest = back_up(second, 600)
+    first.service.start()
+    wait_for(lambda: first.is_replica_of(primary), 60)
+    primary.call("FLUSHALL")
+    assert restore_across_members(jobs, primary.name)["snapshot"]["id"] == newest
+    wait_for_keys(deployment.instances, 600)
+
+    with raises(ModuleFailed, "RESTORE_MEMBER_NOT_LISTED", second.name):
+        restore_across_members({name: job for name, job in jobs.items() if name != second.name}, primary.name)
+    back_up(first, 0)
+    with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_from={newest}"):
+        restore_across_members(jobs, primary.name)
+
+
+@pytest.mark.parametrize("config", [{"repl-diskless-load": "swapdb"}, {"appendonly": True}], ids=["rdb", "aof"])
+def test_power_failure_does_not_undo_a_restore(network, config):
+    deployment, jobs = create(network, 2, redis_mode="replication", redis_config=config)
+    primary, replica = deployment.instances
+    write_keys(primary, 200)
+    wait_for_keys([replica], 200)
+    jobs[replica.name].run("take")
+    write_keys(primary, 5000)
+    wait_for_keys([replica], 5000)
+    replica.call("SAVE")
+    jobs[primary.name].restore()
+    for server in (replica, primary):
+        server.service.kill(power_loss=True)
+    for server in (replica, primary):
+        server.service.start()
+    wait_for(lambda: replica.is_replica_of(primary), 60)
+    assert [server.call("DBSIZE") for server in (primary, replica)] == [200, 200]
