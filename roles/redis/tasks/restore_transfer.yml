@@ -14,7 +14,8 @@
 - name: Restore | Transfer the backup
   when: __redis_restored.transfer is defined
   vars:
-    __redis_transfer: "{{ __redis_restored.transfer }}"
+    # Ansible evaluates delegate_to even on the hosts that skip the block.
+    __redis_transfer: "{{ __redis_restored.transfer | default({'host': inventory_hostname}) }}"
   block:
     # A file of the login user lets fetch stream it. With become, fetch would hold it in memory.
     - name: Restore | Create a temporary file on the member that has the backup

@@ -90,7 +90,7 @@ def test_backup_is_complete_if_a_primary_crashes(cluster, jobs):
     crashed.service.start()
     cluster.wait_until_healthy()
     cluster.flush()
-    jobs["feed1"].restore()
+    jobs["feed1"].restore(cistern_confirm="feed")  # The previous backup has more keys.
     cluster.assert_data(data)
 
 
@@ -104,7 +104,7 @@ def test_emptied_shard_does_not_displace_the_good_backup(cluster, jobs):
         assert run_together(jobs, "take") == 3
         return jobs["feed1"].list()[0]["id"]
 
-    data = cluster.populate(900)
+    data = cluster.populate(3600)
     for number, primary in enumerate(cluster.primaries()):
         code = f"#!lua name=lib{number}\nredis.register_function('f{number}', function() return 1 end)"
         primary.call("FUNCTION", "LOAD", code)
