@@ -41,6 +41,47 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="alone", instance="a1", role="slave"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisNoPrimary, exp_alerts: []}
+  - name: 'RedisNoPrimary: a standalone instance or a whole cluster is down, but not a replica'
+    interval: 1m
+    input_series:
+      - {series: 'cistern:redis_replicas{deployment="alone"}', values: '0x9'}
+      - {series: 'redis_up{job="redis", deployment="alone", instance="down"}', values: '0x9'}
+      - {series: 'redis_up{job="redis", deployment="alone", instance="up"}', values: '1x9'}
+      - {series: 'redis_up{job="redis", deployment="alone", instance="denied"}', values: '0x9'}
+      - {series: 'redis_exporter_last_scrape_error{job="redis", deployment="alone", instance="denied", err="NOPERM"}', values: '1x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="alone", instance="up", role="master"}', values: '1x9'}
+      - {series: 'cistern:redis_replicas{deployment="lost"}', values: '0x9'}
+      - {series: 'cistern:redis_nodes{deployment="lost"}', values: '6x9'}
+      - {series: 'redis_up{job="redis", deployment="lost", instance="lost1"}', values: '0x9'}
+      - {series: 'cistern:redis_replicas{deployment="feed"}', values: '0x9'}
+      - {series: 'cistern:redis_nodes{deployment="feed"}', values: '6x9'}
+      - {series: 'redis_up{job="redis", deployment="feed", instance="feed1"}', values: '0x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed2", role="master"}', values: '1x9'}
+      - {series: 'cistern:redis_replicas{deployment="cache"}', values: '1x9'}
+      - {series: 'redis_up{job="redis", deployment="cache", instance="redis2"}', values: '0x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x9'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: RedisNoPrimary
+        exp_alerts:
+          - exp_labels: {deployment: alone, instance: down, job: redis, severity: critical}
+            exp_annotations: {values: '<alone>'}
+          - exp_labels: {deployment: lost, severity: critical}
+            exp_annotations: {values: '<lost>'}
+  - name: 'RedisSentinelPrimaryDown: all Sentinels report it, not just one'
+    interval: 1m
+    input_series:
+      - {series: 'redis_sentinel_master_status{job="sentinel", instance="a", master_name="cache"}', values: '1 0x9'}
+      - {series: 'redis_sentinel_master_status{job="sentinel", instance="b", master_name="cache"}', values: '1 0x9'}
+      - {series: 'redis_sentinel_master_status{job="sentinel", instance="a", master_name="queue"}', values: '0x9'}
+      - {series: 'redis_sentinel_master_status{job="sentinel", instance="b", master_name="queue"}', values: '1x9'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RedisSentinelPrimaryDown, exp_alerts: []}
+      - eval_time: 3m
+        alertname: RedisSentinelPrimaryDown
+        exp_alerts:
+          - exp_labels: {deployment: cache, severity: critical}
+            exp_annotations: {values: '<cache>'}
   - name: 'RedisTwoPrimaries: two say that they are'
     interval: 1m
     input_series:

@@ -24,6 +24,18 @@ tests:
       - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlDown, exp_alerts: []}
+  - name: 'PostgresqlReadOnly: one of two nodes'
+    interval: 1m
+    input_series:
+      - {series: 'citus_local_read_only{job="postgresql", deployment="citus", instance="worker1"}', values: '0 1x9'}
+      - {series: 'citus_local_read_only{job="postgresql", deployment="citus", instance="worker2"}', values: '0x9'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: PostgresqlReadOnly, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PostgresqlReadOnly
+        exp_alerts:
+          - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: critical}
+            exp_annotations: {values: '<worker1>'}
   - name: 'PostgresqlExporterBlind: no exporter, or a query that fails'
     interval: 1m
     input_series:

@@ -17,7 +17,7 @@ tests:
       - eval_time: 2m
         alertname: RedisInstanceDown
         exp_alerts:
-          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
+          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1>'}
   - name: 'RedisInstanceDown: it answers and refuses a command, or is not asked at all'
     interval: 1m
@@ -97,7 +97,7 @@ tests:
       - eval_time: 11m
         alertname: RedisMemoryNearLimit
         exp_alerts:
-          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
+          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><91%>'}
   - name: 'RedisMemoryNearLimit: at the limit, maxmemory 0, no figure'
     interval: 1m
@@ -379,7 +379,11 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
             exp_annotations: {values: '<cache><redis1>'}
-          - exp_labels: {deployment: cache, instance: redis2, job: redis, severity: critical}
+      - {eval_time: 5m, alertname: RedisPersistenceDegraded, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RedisPersistenceDegraded
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: redis2, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis2>'}
   - name: 'RedisAofFailing: all is well, or there is no such file'
     interval: 1m
@@ -392,6 +396,68 @@ tests:
       - {series: 'redis_aof_last_bgrewrite_status{job="redis", deployment="cache", instance="redis2"}', values: '0x20'}
     alert_rule_test:
       - {eval_time: 15m, alertname: RedisAofFailing, exp_alerts: []}
+  - name: 'RedisOutOfMemory: only a full primary that cannot evict'
+    interval: 1m
+    input_series:
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="full"}', values: '50 99x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="full"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="full", role="master", maxmemory_policy="noeviction"}'
+        values: '1x9'
+      - {series: 'redis_db_keys_expiring{job="redis", deployment="cache", instance="full", db="db0"}', values: '5x9'}
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="persistent"}', values: '50 99x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="persistent"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="persistent", role="master", maxmemory_policy="volatile-lru"}'
+        values: '1x9'
+      - {series: 'redis_db_keys_expiring{job="redis", deployment="cache", instance="persistent", db="db0"}', values: '0x9'}
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="expiring"}', values: '99x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="expiring"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="expiring", role="master", maxmemory_policy="volatile-lru"}'
+        values: '1x9'
+      - {series: 'redis_db_keys_expiring{job="redis", deployment="cache", instance="expiring", db="db0"}', values: '1x9'}
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="lru"}', values: '100x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="lru"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="lru", role="master", maxmemory_policy="allkeys-lru"}'
+        values: '1x9'
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="replica"}', values: '100x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="replica"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="replica", role="slave", maxmemory_policy="noeviction"}'
+        values: '1x9'
+      - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="below"}', values: '98x9'}
+      - {series: 'redis_memory_max_bytes{job="redis", deployment="cache", instance="below"}', values: '100x9'}
+      - series: 'redis_instance_info{job="redis", deployment="cache", instance="below", role="master", maxmemory_policy="noeviction"}'
+        values: '1x9'
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RedisOutOfMemory, exp_alerts: []}
+      - eval_time: 2m
+        alertname: RedisOutOfMemory
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: full, job: redis, severity: critical}
+            exp_annotations: {values: '<cache><full>'}
+          - exp_labels: {deployment: cache, instance: persistent, job: redis, severity: critical}
+            exp_annotations: {values: '<cache><persistent>'}
+  - name: 'RedisPersistenceDegraded: failed saves on replicas are not critical'
+    interval: 1m
+    input_series:
+      - {series: 'redis_rdb_last_bgsave_status{job="redis", deployment="cache", instance="rdb"}', values: '0x9'}
+      - {series: 'redis_aof_enabled{job="redis", deployment="cache", instance="aof"}', values: '1x9'}
+      - {series: 'redis_aof_last_write_status{job="redis", deployment="cache", instance="aof"}', values: '0x9'}
+      - {series: 'redis_rdb_last_bgsave_status{job="redis", deployment="cache", instance="healthy"}', values: '1x9'}
+      - {series: 'redis_aof_enabled{job="redis", deployment="cache", instance="healthy"}', values: '0x9'}
+      - {series: 'redis_aof_last_write_status{job="redis", deployment="cache", instance="healthy"}', values: '0x9'}
+      - {series: 'redis_aof_last_bgrewrite_status{job="redis", deployment="cache", instance="healthy"}', values: '0x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="rdb", role="slave"}', values: '1x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="aof", role="slave"}', values: '1x9'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="healthy", role="slave"}', values: '1x9'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: RedisSnapshotFailed, exp_alerts: []}
+      - {eval_time: 6m, alertname: RedisAofFailing, exp_alerts: []}
+      - eval_time: 6m
+        alertname: RedisPersistenceDegraded
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: rdb, job: redis, severity: warning}
+            exp_annotations: {values: '<cache><rdb>'}
+          - exp_labels: {deployment: cache, instance: aof, job: redis, severity: warning}
+            exp_annotations: {values: '<cache><aof>'}
   - name: 'RedisHoles: some are there, one was closed, and there are none'
     interval: 1m
     input_series:

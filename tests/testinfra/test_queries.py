@@ -21,7 +21,7 @@ from inventory import host_vars_of, ssh
 # What a well deployment does not have, and why. Everything else must be there.
 EMPTY = {
     "the exporter may look": [r"redis_exporter_last_scrape_error\{.*NOPERM"],
-    "a cache evicts": [r"^redis_instance_info\{.*noeviction"],
+    "a cache evicts": [r"^redis_instance_info\{.*(noeviction|volatile)"],
     "the exporter of Debian 12 and Ubuntu 24.04 does not tell it": [r"^redis_max_clients"],
     "nothing is wrong": [r"^ALERTS\{"],
     "no shard is being moved": [r"pg_replication_slots_pg_wal_lsn_diff"],

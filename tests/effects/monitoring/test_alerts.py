@@ -57,7 +57,7 @@ def test_primary_failure_sends_alerts_and_warms_new_primary(
     finally:
         faults.revive(primary)
     receiver.wait("resolved", 120, since=began, alertname="RedisInstanceDown", instance=primary.name)
-    assert down["environment"] == "monitoring" and down["severity"] == "critical"
+    assert down["environment"] == "monitoring" and down["severity"] == "warning"
     wait_for(lambda: count_countries(primary) == country_count, 90)
     wait_for(lambda: promoted.redis().set("written-after-recovery", 1, ex=60), 60)
     assert watch.query("sum(deployment:redis_commands:rate5m{deployment='cache'}) > 1")

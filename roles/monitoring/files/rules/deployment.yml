@@ -45,12 +45,16 @@ groups:
 
       # -- the primary
       - alert: RedisNoPrimary
-        expr: cistern:redis_replicas > 0 unless on (deployment) deployment:redis_primaries:count > 0
+        # The second part covers standalone instances, each of which is its own primary.
+        expr: >-
+          ((cistern:redis_replicas > 0 or cistern:redis_nodes) unless on (deployment) deployment:redis_primaries:count > 0)
+          or ((redis_up{job="redis"} == 0 and on (deployment) (cistern:redis_replicas == 0 unless cistern:redis_nodes))
+              unless on (instance) redis_exporter_last_scrape_error{job="redis", err=~"NOPERM.*"} == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.deployment }} has no primary."
-          description: No instance that can be reached says that it is one. Writes fail.
+          description: No reachable instance has the primary role, or a standalone instance is down. Writes fail.
           runbook_url: docs/alerts/RedisNoPrimary.md
       - alert: RedisTwoPrimaries
         expr: deployment:redis_primaries:count > 1 and on (deployment) cistern:redis_replicas > 0
@@ -150,6 +154,16 @@ groups:
           summary: The Sentinels of {{ $labels.deployment }} name {{ $value }} primaries.
           description: Clients are sent to different servers, depending on the Sentinel that they ask.
           runbook_url: docs/alerts/RedisSentinelsDisagree.md
+      - alert: RedisSentinelPrimaryDown
+        expr: >-
+          max by (deployment) (
+            label_replace(redis_sentinel_master_status{job="sentinel"}, "deployment", "$1", "master_name", "(.*)")) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: All Sentinels of {{ $labels.deployment }} consider the primary down.
+          description: No failover has succeeded. Clients that use Sentinel cannot find a primary.
+          runbook_url: docs/alerts/RedisSentinelPrimaryDown.md
       - alert: RedisSentinelTilt
         expr: redis_sentinel_tilt{job="sentinel"} == 1
         for: 1m

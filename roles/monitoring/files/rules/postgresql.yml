@@ -25,6 +25,14 @@ groups:
           summary: PostgreSQL on {{ $labels.instance }} does not answer.
           description: If it is the coordinator, nothing answers; if it is a worker, every query that needs one of its shards fails.
           runbook_url: docs/alerts/PostgresqlDown.md
+      - alert: PostgresqlReadOnly
+        expr: citus_local_read_only{job="postgresql"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: PostgreSQL on {{ $labels.instance }} is read-only.
+          description: The node is in recovery or has default_transaction_read_only enabled. Writes that involve it fail.
+          runbook_url: docs/alerts/PostgresqlReadOnly.md
       - alert: PostgresqlExporterBlind
         expr: >-
           up{job="postgresql"} == 0

@@ -59,10 +59,10 @@ groups:
           redis_up{job="redis"} == 0
           unless on (instance) redis_exporter_last_scrape_error{job="redis", err=~"NOPERM.*"} == 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
-          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) does not answer.
-          description: The exporter on its machine is refused, or nobody listens. If it was primary, a failover is due or done.
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) is down.
+          description: The exporter cannot connect or log in. If no primary is left, RedisNoPrimary or RedisSlotsUnserved also fires.
           runbook_url: docs/alerts/RedisInstanceDown.md
       - alert: RedisExporterBlind
         expr: >-
@@ -85,12 +85,25 @@ groups:
           runbook_url: docs/alerts/RedisRestarting.md
 
       # -- memory
+      - alert: RedisOutOfMemory
+        expr: >-
+          instance:redis_memory_share:ratio >= 0.99
+          and on (deployment, instance) (
+            redis_instance_info{job="redis", role="master", maxmemory_policy="noeviction"}
+            or (redis_instance_info{job="redis", role="master", maxmemory_policy=~"volatile-.*"}
+                unless on (deployment, instance) redis_db_keys_expiring{job="redis"} > 0))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) is out of memory.
+          description: The primary has reached maxmemory and cannot evict keys. Writes fail with OOM.
+          runbook_url: docs/alerts/RedisOutOfMemory.md
       - alert: RedisMemoryNearLimit
         expr: >-
           instance:redis_memory_share:ratio > on () group_left () cistern:threshold:memory_share
           and on (deployment, instance) redis_instance_info{job="redis", maxmemory_policy="noeviction"}
         for: 10m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) uses {{ $value | humanizePercentage }} of maxmemory.
           description: Its policy is noeviction. At 100% it refuses every write with OOM.
@@ -159,7 +172,9 @@ groups:
 
       # -- what is on disk
       - alert: RedisSnapshotFailed
-        expr: redis_rdb_last_bgsave_status{job="redis"} == 0
+        expr: >-
+          redis_rdb_last_bgsave_status{job="redis"} == 0
+          unless on (deployment, instance) redis_instance_info{job="redis", role="slave"}
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -180,14 +195,26 @@ groups:
           runbook_url: docs/alerts/RedisSnapshotOld.md
       - alert: RedisAofFailing
         expr: >-
-          redis_aof_enabled{job="redis"} == 1
-          and (redis_aof_last_write_status{job="redis"} == 0 or redis_aof_last_bgrewrite_status{job="redis"} == 0)
+          redis_aof_enabled{job="redis"} == 1 and redis_aof_last_write_status{job="redis"} == 0
+          unless on (deployment, instance) redis_instance_info{job="redis", role="slave"}
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: The append-only file of {{ $labels.instance }} ({{ $labels.deployment }}) cannot be written.
-          description: A write or the last rewrite failed. Where writes fail, Redis refuses those of the clients.
+          description: The primary rejects writes (MISCONF) until it can write the file again.
           runbook_url: docs/alerts/RedisAofFailing.md
+      - alert: RedisPersistenceDegraded
+        expr: >-
+          (redis_aof_enabled{job="redis"} == 1 and redis_aof_last_bgrewrite_status{job="redis"} == 0)
+          or ((redis_rdb_last_bgsave_status{job="redis"} == 0
+               or (redis_aof_enabled{job="redis"} == 1 and redis_aof_last_write_status{job="redis"} == 0))
+              and on (deployment, instance) redis_instance_info{job="redis", role="slave"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Persistence is failing on {{ $labels.instance }} ({{ $labels.deployment }}).
+          description: An AOF rewrite failed, or a replica cannot save its data. This does not block writes to the primary.
+          runbook_url: docs/alerts/RedisPersistenceDegraded.md
       # one for a machine: its instances and its Sentinel run one program
       - alert: RedisHoles
         expr: count by (instance) (cistern_redis_hole{job="node"} == 1)

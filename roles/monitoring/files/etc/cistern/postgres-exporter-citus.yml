@@ -22,10 +22,11 @@ citus_placement:
 citus_local:
   # Citus hides shard tables in pg_class, but not their row types.
   query: >-
-    SELECT count(*) AS shards FROM pg_dist_shard
+    SELECT count(*) AS shards, current_setting('transaction_read_only')::boolean::int AS read_only FROM pg_dist_shard
     WHERE shardid::text IN (SELECT substring(typname::text, '_([0-9]+)$') FROM pg_type WHERE typtype = 'c')
   metrics:
     - shards: {usage: GAUGE, description: Shard tables that exist on this node}
+    - read_only: {usage: GAUGE, description: Whether this node rejects writes}
 citus_archive:
   # greatest() passes over the age of no file
   query: >-
