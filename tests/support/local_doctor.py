@@ -4,6 +4,8 @@ Machine and package evidence is replaced with healthy values, so that findings d
 """
 
 import json
+import os
+import subprocess
 from unittest import mock
 
 import doctor_evidence
@@ -45,6 +47,23 @@ def diagnose(deployment, app=None, hidden=()):
     secrets = {*hidden, *(server.password for server in deployment.instances + deployment.sentinels)}
     assert [secret for secret in secrets if secret in output + json.dumps([document, evidence])] == []
     return Look(None, output, document)
+
+
+def paste(command, server, answer="", check=True):
+    """Run a suggested command in a shell and return its CompletedProcess. `answer` is its standard input.
+
+    Calls of systemctl are recorded, and applied to the server's host after the command has ended.
+    """
+    calls = server.host.path("/run/systemctl-calls")
+    calls.write_text("")
+    script = f'systemctl() {{ echo "$@" >> {calls}; }}; {command}'
+    environment = {**os.environ, "REDISCLI_AUTH": server.password}
+    done = subprocess.run(["sh", "-c", script], input=answer, env=environment, capture_output=True, errors="replace")
+    assert not check or done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
+    for call in calls.read_text().splitlines():
+        result = server.host.services.systemctl(*call.split())
+        assert result.returncode == 0, result.stderr
+    return done
 
 
 class _Variables:

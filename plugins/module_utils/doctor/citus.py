@@ -7,15 +7,28 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import data_dir
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs
 
+CONNECT_TIMEOUT_MS = 2000
+# On the coordinator, returns each node's state, queried over Citus' own connections as in citus/cluster.py.
+NODES_QUERY = """SELECT json_object_agg(nodename || ' ' || nodeport, json_build_object(
+    'active', isactive, 'synced', metadatasynced OR groupid = 0, 'reachable', success, 'reply', result))
+FROM (SELECT array_agg(nodename) AS names, array_agg(nodeport) AS ports,
+        array_agg('SHOW transaction_read_only'::text) AS queries
+    FROM pg_dist_node WHERE noderole = 'primary') n,
+    master_run_on_worker(names, ports, queries, true), pg_dist_node
+WHERE nodename = node_name AND nodeport = node_port"""
+
 
 def observe(want, sockets):
     """Return the state of a node. Its TCP port is not probed, because the server would log that."""
     here = [each for each in sockets if each["port"] == want["port"]]
     bound = {each["address"] for each in here}
     data = data_directory.observe(want["data_dir"])
+    metadata = _read_metadata(want, data)
+    is_coordinator = metadata and metadata["group"] == 0 and metadata["nodes"]
     return {
         "data": data,
-        "metadata": _read_metadata(want, data),
+        "metadata": metadata,
+        "nodes": query(want, NODES_QUERY) if is_coordinator else {},
         "unit": doctor_unit.observe(want["unit"], want["log"]),
         "sockets": here,
         "endpoints": {
@@ -42,6 +55,7 @@ def query(want, statement):
     """
     psql = ["psql", "-XAtqw", f"--port={want['port']}", f"--dbname={want['database']}", f"--command={statement}"]
     options = f"PGOPTIONS=-c search_path=pg_catalog -c statement_timeout={logs.SECONDS}s"
+    options += f" -c citus.node_connection_timeout={CONNECT_TIMEOUT_MS}"
     return json.loads(logs.run("runuser", "-u", "postgres", "--", "env", options, *psql).strip() or "null")
 
 

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import cluster
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
+from ansible_collections.cistern.core.plugins.module_utils.doctor import startup
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
@@ -22,6 +23,7 @@ HOUR = 3600
 INFO = re.compile(
     r"(redis_version|process_id|uptime_in_seconds|used_cpu_(sys|user)|loading|role|used_memory|used_memory_rss"
     r"|maxmemory|maxmemory_policy|mem_fragmentation_(ratio|bytes)|evicted_keys|expired_keys|keyspace_(hits|misses)"
+    r"|mem_not_counted_for_evict"
     r"|connected_clients|blocked_clients|maxclients|rejected_connections|total_commands_processed"
     r"|total_net_output_bytes|latest_fork_usec|rdb_(last_bgsave_status|changes_since_last_save|last_save_time)"
     r"|aof_(enabled|last_write_status|last_bgrewrite_status)|master_(host|port|link_status|sync_in_progress"
@@ -85,6 +87,9 @@ def observe(want, sockets):
         "answers": False,
         "why": "",
     }
+    if unit["active"] != "active":
+        found["blocked"] = startup.find_block(want["unit"])
+        found["corruption"] = startup.find_corruption(want, meaning, unit.get("journal", []))
     passwords = list(dict.fromkeys([want["password"], redis_conf.value(text, "requirepass", "")]))
     read = functools.partial(_read_state, meaning=meaning)
     for address in want["addresses"]:

@@ -9,6 +9,8 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 
 CRITICAL, WARNING = "critical", "warning"
+# The doctor reports these as critical on a primary, and as warnings on a replica.
+INSTANCE_DOWN = ["redis-stopped", "redis-failed", "redis-hangs", "redis-start-blocked", "redis-data-corrupt"]
 
 
 class Problem(typing.NamedTuple):
@@ -19,7 +21,7 @@ class Problem(typing.NamedTuple):
 
 PROBLEMS = {
     "REDIS_PRIMARY_UNAVAILABLE": Problem(
-        CRITICAL, ["replication-no-primary", "redis-stopped", "redis-failed"], ["RedisNoPrimary", "RedisInstanceDown"]
+        CRITICAL, ["replication-no-primary", "redis-loading", *INSTANCE_DOWN], ["RedisNoPrimary"]
     ),
     "REDIS_MULTIPLE_PRIMARIES": Problem(CRITICAL, ["replication-two-primaries"], ["RedisTwoPrimaries"]),
     "REDIS_OUT_OF_MEMORY": Problem(CRITICAL, ["memory-full"], ["RedisOutOfMemory"]),
@@ -41,11 +43,13 @@ PROBLEMS = {
     "CITUS_NODE_IDENTITY_MISMATCH": Problem(CRITICAL, ["citus-node-mismatch"], []),
     "CITUS_NODE_FOREIGN": Problem(CRITICAL, ["citus-node-mismatch"], []),
     "CITUS_SHARDS_MISSING": Problem(CRITICAL, ["citus-shards-missing"], ["CitusShardsMissing"]),
-    "REDIS_REPLICA_UNREACHABLE": Problem(WARNING, ["sentinel-replica-down"], ["RedisReplicaDown"]),
+    "REDIS_REPLICA_UNREACHABLE": Problem(WARNING, ["sentinel-replica-down", *INSTANCE_DOWN], ["RedisInstanceDown"]),
     "REDIS_REPLICA_LINK_DOWN": Problem(WARNING, ["replication-link-down"], ["RedisReplicationLinkDown"]),
     "REDIS_REPLICA_DETACHED": Problem(WARNING, ["replication-wrong-primary"], ["RedisReplicasMissing"]),
-    "REDIS_REPLICA_LOADING": Problem(WARNING, ["replication-syncing"], ["RedisReplicationLinkDown"]),
-    "REDIS_PERSISTENCE_FAILED": Problem(WARNING, ["aof-rewrite-failed"], ["RedisPersistenceDegraded"]),
+    "REDIS_REPLICA_LOADING": Problem(WARNING, ["replication-syncing", "redis-loading"], ["RedisReplicationLinkDown"]),
+    "REDIS_PERSISTENCE_FAILED": Problem(
+        WARNING, ["aof-rewrite-failed", "save-failed", "aof-failed"], ["RedisPersistenceDegraded"]
+    ),
     "SENTINEL_ISOLATED": Problem(WARNING, ["sentinel-cut-off"], ["RedisSentinelsMissing"]),
     "SENTINEL_PEER_UNREACHABLE": Problem(
         WARNING, ["sentinel-stopped", "sentinel-sentinel-down"], ["RedisSentinelDown"]

@@ -10,6 +10,7 @@ import pathlib
 import shlex
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 DATA = pathlib.Path(__file__).parent / "data/findings.yml"
@@ -31,7 +32,7 @@ class Finding(typing.NamedTuple):
 
 @functools.cache
 def catalogue():
-    """Return {id: {severity, part, means}} of everything that can be found."""
+    """Return {id: {severity, part, means}}, with `warning_on_replica` where a lost replica is not critical."""
     return role_files.load(DATA)["__doctor_findings"]
 
 
@@ -83,6 +84,17 @@ class Case:
         only = [f"--limit {word(limit)}"] if limit else []
         return " ".join(["ansible-playbook", self.want["inventory"], f"playbooks/{name}.yml", *more, *only])
 
+    def converge(self, host, *more, part="redis"):
+        """Return the command that converges a host with its peers. The data-safety guard must see all of them."""
+        if part == "citus":
+            return self.play("citus", *more)
+        hosts = [host]
+        for deployment in self.want["deployments"].values():
+            members = [each["host"] for each in deployment["nodes"] + deployment["sentinels"]]
+            if host in members and modes.of_deployment(deployment).linked:
+                hosts += members
+        return self.play("redis", *more, limit=",".join(sorted(set(hosts))))
+
     def drift(self, host):
         return self.play("site", "--check --diff", limit=host)
 
@@ -94,8 +106,13 @@ def word(text):
 
 def knock(end):
     """Return the command that tries an endpoint, `address:port` or `address port`; one of IPv6 may be in brackets."""
-    address, _sep, port = end.replace(" ", ":").rpartition(":")
-    return f"nc -vz {word(address.strip('[]'))} {port}"
+    address, port = split_endpoint(end)
+    return f"nc -vz {word(address)} {port}"
+
+
+def split_endpoint(endpoint):
+    address, _separator, port = endpoint.replace(" ", ":").rpartition(":")
+    return address.strip("[]"), port
 
 
 def cli(server, *words):

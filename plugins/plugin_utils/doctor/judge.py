@@ -1,6 +1,6 @@
 """The judgement of the doctor: every part's findings, the gravest first. Pure."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES, Case
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES, Case, catalogue
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access as doctor_server
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import application as doctor_application
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import database as doctor_database
@@ -33,5 +33,12 @@ PARTS = (
 def judge(want, evidence):
     """Return the findings, by severity, then by host in the order of the evidence."""
     case, order = Case(want, evidence), list(evidence)
-    found = [finding for part in PARTS for finding in part.judge(case)]
+    redundant = doctor_replication.find_redundant_hosts(case)
+    found = [
+        each._replace(severity="warning")
+        if each.host in redundant and catalogue()[each.id].get("warning_on_replica")
+        else each
+        for part in PARTS
+        for each in part.judge(case)
+    ]
     return sorted(found, key=lambda each: (SEVERITIES.index(each.severity), order.index(each.host)))

@@ -111,9 +111,9 @@ def test_reports_stopped_server_and_bad_files_with_working_fixes(
         preserve_file(restore, coordinator, certificate)
         coordinator.run(f"openssl x509 -in /root/original -signkey {key} -days 0 -out {certificate}; {reload}")
         found = diagnose()
-    assert found.code == 2 and ("env-differs", watch.name) in found.of("warning")
-    assert found.critical == {
-        ("redis-stopped", stopped.name),
+    assert found.code == 2 and {("env-differs", watch.name), ("redis-stopped", stopped.name)} <= found.of("warning")
+    # The coordinator's connection to itself may also fail on the expired certificate.
+    assert found.critical - {("citus-node-unreachable", coordinator.name)} == {
         ("redis-conf-broken", misconfigured.name),
         ("env-password-refused", watch.name),
         ("certificate-ended", coordinator.name),
@@ -147,12 +147,8 @@ def test_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     failed.run("systemctl restart redis-server || true")
 
     found = diagnose()
-    assert found.critical == {
-        ("redis-conf-broken", failed.name),
-        ("redis-failed", failed.name),
-        ("save-failed", full.name),
-        ("disk-full", full.name),
-    }
+    assert {("redis-failed", failed.name), ("save-failed", full.name)} <= found.of("warning")
+    assert found.critical == {("redis-conf-broken", failed.name), ("disk-full", full.name)}
     # diagnose() has verified that the password on this line is masked.
     assert "requirepass" in found.output
 
@@ -170,5 +166,5 @@ def test_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas
     cleanup.callback(faults.thaw, frozen)
     found = diagnose(doctor_seconds=20)
     finding = {"unreachable": "host-unreachable", "failed": "host-silent"}[found.document["hosts"][frozen.name]]
-    assert found.code == 2
-    assert found.critical == {("replication-link-down", isolated.name), (finding, frozen.name)}, found.output
+    assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")
+    assert found.critical == {(finding, frozen.name)}, found.output

@@ -1,6 +1,7 @@
 """The doctor reports the faults of a Redis Cluster, and nothing else."""
 
 from local_doctor import diagnose
+from messages import Message
 
 # These nodes have neither TLS nor a firewall.
 EXPECTED = "cluster-bus-open"
@@ -34,5 +35,21 @@ def test_reports_a_primary_without_a_replica(cluster):
     replica.service.kill()
     try:
         assert cluster_findings(cluster) == {("cluster-replicas-missing", primary.name)}
+        assert not cluster.deployment.health().get("failed") and not diagnose(cluster.deployment).critical
     finally:
         replica.service.start()
+
+
+def test_lost_shard_is_critical_for_the_run_and_the_doctor(cluster):
+    primary = cluster.primaries()[0]
+    shard = [cluster.replica_of(primary), primary]
+    for node in shard:
+        node.service.stop()
+    try:
+        verdict, found = cluster.deployment.health(), diagnose(cluster.deployment)
+    finally:
+        for node in shard:
+            node.service.start()
+    assert verdict["failed"] and verdict["health"] == [Message("CLUSTER_SLOTS_UNCOVERED", primary.name)]
+    assert "cluster-slots-unserved" in {name for name, _host in found.critical}
+    assert ("redis-stopped", primary.name) in found.critical

@@ -76,7 +76,8 @@ def test_reports_changed_password_and_bind_address(deployment):
     finally:
         unbound.client(host=addresses[0]).config_set("bind", " ".join(addresses))
         locked.client(password=WRONG_PASSWORD).config_set("requirepass", locked.password)
-    assert found.critical == {("redis-password-refused", locked.name), ("redis-not-listening", unbound.name)}
+    assert found.critical == {("redis-password-refused", locked.name)}
+    assert ("redis-not-listening", unbound.name) in found.of("warning")
     assert ("redis-drift", unbound.name) in found.of("note")
 
 

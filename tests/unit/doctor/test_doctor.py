@@ -62,6 +62,15 @@ def test_each_command_can_be_pasted():
     assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
 
 
+def test_suggested_playbooks_tags_and_variables_exist():
+    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.options(role)}
+    tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
+    commands = "\n".join(each.fix for path in CASES.paths for each in of_case(path, "fires")[0])
+    assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))
+    assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))
+    assert set(re.findall(r" -e (\w+)=", commands)) <= variables - {"cistern_confirm", "redis_failover_force"}
+
+
 def test_a_command_takes_names_as_they_are():
     odd = "/srv/the app's; rm -rf x/.env"
     case = doctor_case.Case({"inventory": "-i inventories/staging", "limits": {}}, {})
@@ -95,9 +104,11 @@ def numbers_in(text):
 def test_report_has_severity_host_evidence_and_command():
     found, evidence = judged(CASES.read("redis-failed")["fires"])
     lines = doctor_report.lines(found, evidence)
-    assert lines[0] == doctor_report.summary(found, evidence) and numbers_in(lines[0]) == [5, 1, 0, 0]
-    assert lines[2:5] == ["CRITICAL", "  redis2 (cache)", f"    redis-failed: {found[0].message}"]
-    assert lines[-1].endswith(": ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2")
+    assert lines[0] == doctor_report.summary(found, evidence) and numbers_in(lines[0]) == [5, 0, 1, 0]
+    assert lines[2:5] == ["WARNING", "  redis2 (cache)", f"    redis-failed: {found[0].message}"]
+    assert lines[-1].endswith(
+        ": ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3"
+    )
 
 
 def test_report_is_grouped_by_severity_and_by_host():
@@ -182,7 +193,10 @@ def test_page_has_every_finding():
     page = PAGE.read_text(encoding="utf-8")
     rows = [line.split("|") for line in page.splitlines() if line.startswith("| `")]
     told = {row[1].strip(" `"): (row[2].strip(), row[3].strip().replace("`", "")) for row in rows if len(row) == 5}
-    known = {name: (each["severity"], each["means"].replace("`", "")) for name, each in doctor_case.catalogue().items()}
+    known = {
+        name: (each["severity"] + "; warning on a replica" * ("warning_on_replica" in each), each["means"])
+        for name, each in doctor_case.catalogue().items()
+    }
     assert told == known
 
 

@@ -22,6 +22,7 @@ NO_ENDPOINTS = {"127.0.0.1 6379": "gone", "192.0.2.11 6379": "gone"}
 NO_HITS = {"keyspace_hits": 100, "keyspace_misses": 1900}
 SOCKET = {"port": 6379, "pid": 100, "program": "redis-server"}
 STRANGER = {"port": 6379, "pid": 7, "program": "nc"}
+CORRUPTION = {"error": "Bad file format", "format": "aof", "file": "/data/appendonly.aof", "entries": []}
 CONF = "/etc/redis/redis.conf"
 
 
@@ -99,6 +100,13 @@ def kernel(container, **state):
             "redis-versions-differ",
             {"host": "redis2", "message": ["cache", "redis2", "redis3"]},
         ),
+        (
+            of_redis1(**STOPPED, corruption={**CORRUPTION, "has_guard": False}),
+            "redis-data-corrupt",
+            {"severity": "critical", "fix": "redis-check-aof /data/appendonly.aof"},
+        ),
+        # With --limit, the role of a stopped server is unknown.
+        ({"redis1": "gone", "redis2": {"redis": STOPPED}}, "redis-stopped", {"severity": "critical"}),
         # the unit of a server
         (
             unit(active="failed", sub="failed", log=[], journal=["no room"], result="exit-code"),
@@ -191,11 +199,10 @@ def kernel(container, **state):
             {"host": "redis2", "message": ["redis1"]},
         ),
         # memory
-        (
-            of_redis(maxmemory=1000, used_memory=900),
-            "memory-at-limit",
-            {"fix": "redis-cli config set maxmemory 67108864"},
-        ),
+        (of_redis(maxmemory=1000, used_memory=900), "memory-at-limit", {"fix": "redis-cli config set maxmemory 64mb"}),
+        # No limit that is above the usage fits the machine.
+        (of_redis(maxmemory=0, used_memory=3 << 30), "memory-unlimited", {"fix": "redis-cli --bigkeys"}),
+        (of_redis(maxmemory=5 << 30, used_memory=3 << 30), "memory-over-machine", {"fix": "redis-cli --bigkeys"}),
         (of_redis1(later={"evicted_keys": 1}, seconds=0.5), "memory-evicting", {"evidence": [[1, "0.5 s", 1]]}),
         (of_redis(db0="keys=100"), "keys-without-ttl", {"severity": "note", "evidence": [100, [100, "100.0 %"]]}),
         # what clients wait for
@@ -219,14 +226,14 @@ def kernel(container, **state):
             "hit-rate-low",
             {
                 "evidence": [["5.0 %", 2000], 50, 10, [0, "UNLINK"]],
-                "evidence_count": 5,
-                "fix": "redis-cli config set maxmemory 536870912",
+                "evidence_count": 6,
+                "fix": "redis-cli config set maxmemory 512mb",
             },
         ),
         (
             {"redis1": {"redis": {"info": {**NO_HITS, "evicted_keys": 50, "maxmemory": 1000}}}},
             "hit-rate-low",
-            {"fix": "redis-cli config set maxmemory 67108864"},
+            {"fix": "redis-cli config set maxmemory 128mb"},
         ),
         (
             {"redis1": {"redis": {"info": {**NO_HITS, "cmdstat_del": "calls=6", "cmdstat_unlink": "calls=5,usec=9"}}}},
@@ -274,11 +281,7 @@ def kernel(container, **state):
             "replication-min-replicas",
             None,
         ),
-        (
-            {"redis1": {"redis": {"later": {"min_slaves_good_slaves": "gone"}}}},
-            "replication-min-replicas",
-            {"evidence": [["min-replicas-to-write", 1], 0]},
-        ),
+        ({"redis1": {"redis": {"later": {"min_slaves_good_slaves": "gone"}}}}, "replication-min-replicas", None),
         (
             replica(master_link_status="down"),
             "replication-link-down",
@@ -390,6 +393,14 @@ def kernel(container, **state):
             {"fix": "ping -c 5 192.0.2.13", "evidence": [["192.0.2.13:6379", "50 ms"]]},
         ),
         # the database
+        ({"db1": {"citus": {"metadata": None}}}, "citus-node-unreachable", {"host": "db1"}),
+        ({"db1": {"citus": {"nodes": None}}}, "citus-node-unreachable", {"host": "db1"}),
+        ({"db1": {"citus": {"metadata": None, "unit": {"active": "inactive"}}}}, "citus-node-unreachable", None),
+        (
+            {"db1": {"citus": {"data": {"is_initialized": False}, "unit": {"active": "inactive"}}}},
+            "citus-stopped",
+            {"fix": f"{PLAY}/citus.yml --check"},
+        ),
         ({"watch1": {"app": {"database": {"ends": None}}}}, "env-database-certificate-ends", None),
         (
             {"db1": "gone", "watch1": {"app": {"database": {"connects": False, "why": "timed out"}}}},

@@ -12,6 +12,7 @@ REPLICA = {
 LEADS = {"role": "master", "min_slaves_good_slaves": 1}
 FOLLOWED = {**LEADS, "connected_slaves": 1}
 FORKS_BADLY = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
+CONVERGE = f"{PLAY}/redis.yml --limit redis1,redis2,redis3"
 ONE_MACHINE = {"hosts": {host: {"machine": "192.0.2.11 22"} for host in HOSTS[:2]}}
 
 
@@ -27,7 +28,7 @@ def mode_is(mode, **deployment):
             mode_is("standalone"),
             {"redis1": {"redis": {"installed": "7.0.16"}}},
             "redis-restart-pending",
-            ("redis1", "systemctl restart redis-server.service"),
+            ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
         ),
         (mode_is("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "replication-no-primary", None),
         # a host with a Sentinel alone forks nothing
@@ -44,7 +45,7 @@ def mode_is(mode, **deployment):
             ONE_MACHINE,
             {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]},
             "memory-over-machine",
-            ("redis1", "redis-cli config set maxmemory 2147483648"),
+            ("redis1", "redis-cli config set maxmemory 1536mb"),
         ),
         ({}, {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]}, "memory-over-machine", None),
         (
@@ -64,19 +65,19 @@ def mode_is(mode, **deployment):
             mode_is("replication", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
-            ("redis1", f"{PLAY}/redis.yml"),
+            ("redis1", CONVERGE),
         ),
         (
             mode_is("replication"),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
-            ("redis1", f"{PLAY}/redis.yml"),
+            ("redis1", CONVERGE),
         ),
         (
             mode_is("sentinel", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
-            ("redis1", f"{PLAY}/redis.yml"),
+            ("redis1", CONVERGE),
         ),
         ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "replication-no-primary", None),
         ({}, dict.fromkeys(HOSTS, "gone"), "replication-no-primary", None),
@@ -85,19 +86,19 @@ def mode_is(mode, **deployment):
             mode_is("replication", sentinels=[]),
             {"redis2": {"redis": {"later": LEADS}}},
             "replication-two-primaries",
-            ("redis2", "redis-cli replicaof 192.0.2.11 6379"),
+            ("redis2", CONVERGE),
         ),
         (
             mode_is("replication", sentinels=[]),
             {"redis1": {"redis": {"later": {"connected_slaves": 0}}}, "redis2": {"redis": {"later": FOLLOWED}}},
             "replication-two-primaries",
-            ("redis1", "redis-cli replicaof 192.0.2.12 6379"),
+            ("redis1", CONVERGE),
         ),
         (
             mode_is("replication", sentinels=[]),
             {"redis2": {"redis": {"later": FOLLOWED}}},
             "replication-two-primaries",
-            ("redis2", "redis-cli replicaof 192.0.2.11 6379"),
+            ("redis2", CONVERGE),
         ),
         # a coordinator that is no host of the inventory
         (

@@ -67,10 +67,7 @@ class Guard:
                 is_due and attempts == RECOVERY_ATTEMPTS
             )
             if decision.action is Action.BLOCK or has_given_up:
-                self.log(
-                    f"[REDIS_START_BLOCKED] {self.unit} was not started. {decision.reason} See "
-                    f"docs/redis-start-guard.md. To start it anyway: touch {state.get_path(self.unit, 'override')}"
-                )
+                self.report_block(decision, situation)
                 # Polling until the timeout is cheaper than counting the keys again after each RestartSec.
                 if request or has_given_up or situation.is_overdue:
                     return False
@@ -85,6 +82,17 @@ class Guard:
         self.log(f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with the other members.")
         self.keep_files(is_confirmed=True)
         return True
+
+    def report_block(self, decision: Decision, situation: Situation):
+        message = (
+            f"[REDIS_START_BLOCKED] {self.unit} was not started. {decision.reason} See "
+            f"docs/redis-start-guard.md. To start it anyway: touch {state.get_path(self.unit, 'override')}"
+        )
+        if message not in self.messages:
+            waits_for = [] if any(peer.is_primary for peer in situation.peers) else situation.missing
+            with contextlib.suppress(OSError):
+                state.write(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
+        self.log(message)
 
     def join(self, decision: Decision, situation: Situation, peers: Peers):
         primary = next((peer.data for peer in situation.peers if peer.host == decision.peer), data_sets.DataSet())
@@ -160,6 +168,7 @@ def main(operation, unit) -> int:
             with contextlib.suppress(OSError):
                 state.write(unit, "report", "\n".join(guard.messages))
         state.remove(unit, "stopped")
+        state.remove(unit, "blocked")
     return 0
 
 

@@ -5,6 +5,7 @@ override   applies to the next start only; empty if an operator created it, othe
 stopped    the data files as the server left them; missing after a power failure
 temporary  the path of a downloaded RDB file to delete once a server without persistence has loaded it
 report     the messages of the last start
+blocked    why the last start was blocked, as JSON for the doctor
 """
 
 from __future__ import annotations

@@ -18,16 +18,18 @@ __doctor_findings:
   disk-read-only: {severity: critical, part: Hosts, means: a disk of data or logs is read-only}
 
   # -- the guide's "Connection Refused"
-  redis-missing: {severity: critical, part: Connection refused, means: Redis is not installed}
-  redis-failed: {severity: critical, part: Connection refused, means: its unit has failed}
-  redis-stopped: {severity: critical, part: Connection refused, means: its unit is stopped}
+  redis-missing: {severity: critical, part: Connection refused, means: Redis is not installed, warning_on_replica: true}
+  redis-failed: {severity: critical, part: Connection refused, means: the unit has failed, warning_on_replica: true}
+  redis-stopped: {severity: critical, part: Connection refused, means: the unit is stopped, warning_on_replica: true}
+  redis-start-blocked: {severity: critical, part: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
+  redis-data-corrupt: {severity: critical, part: Connection refused, means: the server cannot load its RDB or AOF files, warning_on_replica: true}
   redis-restarted: {severity: warning, part: Connection refused, means: it died and systemd started it again}
   redis-not-enabled: {severity: warning, part: Connection refused, means: its unit does not start at boot}
-  redis-port-taken: {severity: critical, part: Connection refused, means: another program has its port}
-  redis-not-listening: {severity: critical, part: Connection refused, means: it does not listen where clients connect}
-  redis-hangs: {severity: critical, part: Connection refused, means: it takes connections and does not answer}
-  redis-busy: {severity: critical, part: Connection refused, means: a script holds it up}
-  redis-loading: {severity: warning, part: Connection refused, means: it still reads its data}
+  redis-port-taken: {severity: critical, part: Connection refused, means: another program is using the port, warning_on_replica: true}
+  redis-not-listening: {severity: critical, part: Connection refused, means: the server is not listening on an inventory address, warning_on_replica: true}
+  redis-hangs: {severity: critical, part: Connection refused, means: the server accepts connections but does not respond, warning_on_replica: true}
+  redis-busy: {severity: critical, part: Connection refused, means: a script is blocking the server, warning_on_replica: true}
+  redis-loading: {severity: critical, part: Connection refused, means: the server is loading its data, warning_on_replica: true}
   redis-protected: {severity: critical, part: Connection refused, means: protected mode refuses other machines}
   redis-protected-off: {severity: warning, part: Connection refused, means: protected-mode is off}
   redis-conf-broken: {severity: critical, part: Connection refused, means: it would not start with its redis.conf}
@@ -45,7 +47,7 @@ __doctor_findings:
   redis-conf-open: {severity: warning, part: Authentication error, means: everybody on the host may read redis.conf}
 
   # -- "Memory Issues" and "High Memory Usage"
-  memory-full: {severity: critical, part: Memory, means: nothing may be evicted and writes fail}
+  memory-full: {severity: critical, part: Memory, means: writes fail because maxmemory is reached and no key can be evicted, warning_on_replica: true}
   memory-near-limit: {severity: warning, part: Memory, means: nothing may be evicted and the memory fills up}
   memory-at-limit: {severity: note, part: Memory, means: a cache is as full as it may be}
   memory-unlimited: {severity: warning, part: Memory, means: maxmemory is 0}
@@ -56,8 +58,8 @@ __doctor_findings:
   keys-without-ttl: {severity: note, part: Memory, means: "many keys have no time to live; a warning where keys are not evicted"}
 
   # -- persistence
-  save-failed: {severity: critical, part: Persistence, means: the last snapshot failed}
-  aof-failed: {severity: critical, part: Persistence, means: the AOF cannot be written}
+  save-failed: {severity: critical, part: Persistence, means: "the last snapshot failed; a warning if writes continue", warning_on_replica: true}
+  aof-failed: {severity: critical, part: Persistence, means: the AOF cannot be written, warning_on_replica: true}
   aof-rewrite-failed: {severity: warning, part: Persistence, means: the last rewrite of the AOF failed}
   fork-slow: {severity: warning, part: Persistence, means: the last fork held the server up}
   disk-not-writable: {severity: critical, part: Persistence, means: the server may not write into the folder of its data}
@@ -79,8 +81,8 @@ __doctor_findings:
   # -- replication
   replication-no-primary: {severity: critical, part: Replication, means: no instance is primary}
   replication-two-primaries: {severity: critical, part: Replication, means: more than one is}
-  replication-wrong-primary: {severity: critical, part: Replication, means: a replica follows something else}
-  replication-link-down: {severity: critical, part: Replication, means: a replica has no link to a primary that runs}
+  replication-wrong-primary: {severity: warning, part: Replication, means: a replica follows a server that is not the primary}
+  replication-link-down: {severity: warning, part: Replication, means: a replica has no link to its running primary}
   replication-syncing: {severity: warning, part: Replication, means: a replica copies all data}
   replication-lag: {severity: warning, part: Replication, means: a replica is behind}
   replication-min-replicas: {severity: critical, part: Replication, means: the primary refuses writes for lack of replicas}
@@ -170,6 +172,10 @@ __doctor_findings:
   citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
   citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
   citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
+  citus-node-unreachable: {severity: critical, part: Database, means: a running node cannot be queried}
+  citus-node-inactive: {severity: critical, part: Database, means: a node is disabled in the Citus metadata}
+  citus-read-only: {severity: critical, part: Database, means: a node rejects writes}
+  citus-metadata-stale: {severity: warning, part: Database, means: a worker's metadata is outdated}
   citus-not-listening: {severity: critical, part: Database, means: it does not listen where clients connect}
   certificate-missing: {severity: critical, part: Database, means: a node has no certificate}
   certificate-ended: {severity: critical, part: Database, means: a certificate of a node has ended}

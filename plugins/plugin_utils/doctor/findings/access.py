@@ -30,7 +30,7 @@ def judge(case):
             )
         if state["answers"] and state.get("info", {}).get("loading"):
             fix = cli(want, "info persistence | grep ^loading")
-            yield case.found("redis-loading", host, "The server still reads its data, and serves nobody.", {}, fix)
+            yield case.found("redis-loading", host, "The server rejects clients while it loads its data.", {}, fix)
     yield from _packages(case)
     yield from _versions(case)
 
@@ -38,30 +38,29 @@ def judge(case):
 def _lets_in(case, part, host, want, state):
     name, variable = NAMES[part], VARIABLES[part]
     login, connects = state["login"], any(each["connects"] for each in state["endpoints"].values())
-    fix = case.play("redis", limit=host)
+    fix = case.converge(host)
     if login == "refused":
         by_file = state["file"].get("password")
         evidence = {
             "says": state.get("words"),
             want["conf"]: {True: "has the password of the inventory", False: "has another one too"}.get(by_file),
         }
-        yield case.found(
-            f"{part}-password-refused", host, f"{name} refuses {variable} of the inventory.", evidence, fix
-        )
+        yield case.found(f"{part}-password-refused", host, f"{name} rejects the inventory's {variable}.", evidence, fix)
     elif login == "not needed":
-        yield case.found(f"{part}-open", host, f"{name} asks nobody for a password.", {"says": state.get("words")}, fix)
+        yield case.found(
+            f"{part}-open", host, f"{name} does not require a password.", {"says": state.get("words")}, fix
+        )
     elif login == "protected":
         yield case.found(
             f"{part}-protected",
             host,
-            f"{name} is in protected mode, and refuses everybody but its own machine.",
+            f"{name} is in protected mode, and accepts only local clients.",
             {"says": state.get("words")},
             fix,
         )
     elif login == "busy":
-        yield case.found(
-            "redis-busy", host, "A script holds the server up.", {"says": state.get("words")}, cli(want, "script kill")
-        )
+        fix = cli(want, "function kill" if "FUNCTION KILL" in state.get("words", "") else "script kill")
+        yield case.found("redis-busy", host, "A script is blocking the server.", {"says": state.get("words")}, fix)
     elif connects and not state["answers"]:
         yield case.found(
             f"{part}-hangs",
@@ -84,15 +83,19 @@ def _running(part, state):
 def _version(case, part, host, want, state):
     running = _running(part, state)
     if state["unit"]["replaced"] or (running and state["installed"] and running != state["installed"]):
-        deployment = want.get("deployment", "")
-        rolling = part == "redis" and modes.of(want.get("mode")).linked
-        fix = case.play("redis_restart", f"-e {word(f'redis_restart={deployment}')}")
+        # The playbooks save the data before they restart an instance.
+        if part != "redis":
+            fix = f"systemctl restart {word(want['unit'])}"
+        elif modes.of(want.get("mode")).linked:
+            fix = case.play("redis_restart", f"-e redis_restart={word(want['deployment'])}")
+        else:
+            fix = case.converge(host, "-e redis_restart_policy=rolling")
         yield case.found(
             f"{part}-restart-pending",
             host,
             f"{NAMES[part]} still runs {state['unit']['replaced'] or 'its program'} from before an upgrade.",
             {"runs": running, "installed": state["installed"]},
-            fix if rolling else f"systemctl restart {word(want['unit'])}",
+            fix,
         )
 
 
@@ -118,7 +121,7 @@ def _packages(case):
     for host, machine in judged[:1]:
         days = int(machine["clock"]["now"] - calendar.timegm(known.timetuple())) // 86400
         if days >= case.limits["advisories_days"]:
-            message = "What this toolkit knows of holes in Redis is old: there may be others by now."
+            message = "The list of Redis vulnerabilities is outdated. Update the collection on the controller."
             fix = "git pull"
             yield case.found("advisories-old", host, message, {"known on": str(known), "age": f"{days} days"}, fix)
 

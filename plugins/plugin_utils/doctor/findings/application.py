@@ -1,7 +1,7 @@
 """What is wrong with the .env of an application, and with what its host reaches of Redis. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import hosts_text, knock, word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import hosts_text, knock, split_endpoint, word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import primaries
 
 
@@ -62,7 +62,7 @@ def _sentinels(case, host, state):
     evidence = {end: ends[end].get("why") for end in silent}
     if silent and len(silent) == len(ends):
         text = "The application reaches no Sentinel, and so finds no primary."
-        yield case.found("env-no-sentinel", host, text, evidence, f"nc -vz {silent[0].replace(':', ' ')}")
+        yield case.found("env-no-sentinel", host, text, evidence, knock(silent[0]))
     elif unexplained:
         text = f"The application does not reach the Sentinel {hosts_text(unexplained)}."
         fix = knock(unexplained[0])
@@ -74,8 +74,7 @@ def _sentinels(case, host, state):
 
 def _answers_at_home(case, end, part="sentinel"):
     """Whether the server at an endpoint answers on its own host; None where nobody can say."""
-    address, _sep, port = end.replace(" ", ":").rpartition(":")
-    endpoint = endpoint_key(address.strip("[]"), port)
+    endpoint = endpoint_key(*split_endpoint(end))
     kind = "sentinels" if part == "sentinel" else "nodes"
     for deployment in case.want["deployments"].values():
         for each in deployment[kind]:
@@ -125,7 +124,5 @@ def _far(case, host, state):
     slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}
     if slow:
         evidence = {end: f"{ms} ms" for end, ms in slow.items()}
-        text = "It takes the application long to connect: the network is slow."
-        yield case.found(
-            "env-connect-slow", host, text, evidence, f"ping -c 5 {next(iter(slow)).split()[0].split(':')[0]}"
-        )
+        fix = f"ping -c 5 {word(split_endpoint(next(iter(slow)))[0])}"
+        yield case.found("env-connect-slow", host, "Connections from the application are slow.", evidence, fix)

@@ -2,7 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import membership
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import seconds_text, word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import knock, seconds_text, word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access
 
 DAY = 86400
@@ -16,6 +16,7 @@ def judge(case):
     for host, want, state in case.having("citus"):
         yield from _upgrades(case, host, want, state)
     yield from _check_data(case)
+    yield from _check_nodes(case)
     for part in ("citus", "redis"):
         # that of the CA is made by the operator, or lasts ten years
         fix = case.play(part, f"--tags {part}_configure")
@@ -49,6 +50,45 @@ def _check_data(case):
             yield case.found("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)
 
 
+def _check_nodes(case):
+    """Yield findings for the coordinator's view of each node, in the order of citus/health.py."""
+    coordinator = (case.want["cluster"].get("coordinator") or {}).get("host")
+    view = (case.reported(coordinator, "citus") or {}).get("nodes", {})
+    nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
+    # These have findings of their own, and can make the coordinator's query time out.
+    down = [node for node in nodes if _is_down(case, node["host"])]
+    for node in [each for each in nodes if each not in down]:
+        own, name = case.reported(node["host"], "citus"), node["host"]
+        # With --limit, the node may be known only through the coordinator.
+        host = name if own else coordinator
+        state, fix = (view or {}).get(f"{node['address']} {node['port']}"), case.play("citus")
+        if own and (own["metadata"] is None or (name == coordinator and view is None and not down)):
+            log = f"tail --lines 30 {word(case.want['hosts'][host]['citus']['log'])}"
+            yield case.found("citus-node-unreachable", host, f"Queries on {name} fail or time out.", {}, log)
+        elif not state:
+            continue
+        elif not state["reachable"]:
+            text = f"The coordinator cannot query {name}."
+            yield case.found("citus-node-unreachable", host, text, {"error": state["reply"]}, fix)
+        elif not state["active"]:
+            text = f"{name} is inactive, so queries that need its shards fail."
+            yield case.found("citus-node-inactive", host, text, {}, fix)
+        elif state["reply"] == "on":
+            text = f"{name} rejects writes: it is in recovery or has default_transaction_read_only enabled."
+            sql = "SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings"
+            sql += " WHERE name = 'default_transaction_read_only'"
+            psql = f"runuser -u postgres -- psql -p {node['port']} {word(case.want['cluster']['database'])}"
+            fix = f'{psql} -c "{sql}"' if host == name else case.play("doctor")
+            yield case.found("citus-read-only", host, text, {}, fix)
+        elif not state["synced"]:
+            yield case.found("citus-metadata-stale", host, f"The Citus metadata on {name} is outdated.", {}, fix)
+
+
+def _is_down(case, host):
+    state = case.reported(host, "citus")
+    return host in case.evidence and (not state or state["unit"]["active"] != "active")
+
+
 def _upgrades(case, host, want, state):
     """What there is newer than the packages of a node, and whether its server has taken up what was installed."""
     database = case.want["cluster"].get("database") or "citus"
@@ -68,7 +108,7 @@ def _reached(case, host, database):
     if not database["connects"]:
         if not _stopped(case):
             text = f"The application does not reach the database at {endpoint}."
-            yield case.found("env-database-unreachable", host, text, evidence, f"nc -vz {endpoint}")
+            yield case.found("env-database-unreachable", host, text, evidence, knock(endpoint))
     elif database["tls"] == "refused":
         text = f"The application does not trust the certificate of the database at {endpoint}."
         yield case.found("env-database-certificate", host, text, evidence, fix)

@@ -3,6 +3,9 @@
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import seconds_text, share_text, word
 
+# timedatectl fails if no NTP service is installed.
+ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"
+
 
 def judge(case):
     """Yield findings."""
@@ -118,9 +121,9 @@ def _clock(case, host, machine):
         yield case.found(
             "clock-unsynchronized",
             host,
-            "Nothing keeps the clock of the host right.",
+            "The clock is not synchronized.",
             {"service": clock["service"] or "none"},
-            "timedatectl set-ntp true",
+            ENABLE_NTP,
         )
 
 
@@ -143,5 +146,5 @@ def _clocks(case):
             wrong,
             f"Its clock differs from that of {other}.",
             {"difference": f"at least {seconds_text(apart)}"},
-            "timedatectl set-ntp true",
+            ENABLE_NTP,
         )

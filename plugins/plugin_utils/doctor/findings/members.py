@@ -129,7 +129,13 @@ def _strangers(case, cluster):
             message = f"The nodes of {cluster.name} still count in one that is gone, and that the inventory lacks."
             yield case.found("cluster-node-gone", cluster.hosts[first], message, evidence, fix)
         else:
-            message = f"{cluster.name} has a node that the inventory lacks, {each.endpoint}: clients may be sent there."
+            message = f"{cluster.name} has a node that is not in the inventory: {each.endpoint}."
+            if each.slots:
+                evidence["recovery"] = (
+                    "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
+                    "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
+                )
+                fix = cli(server(case, cluster.hosts[first]), "cluster nodes")
             yield case.found("cluster-stranger", cluster.hosts[first], message, evidence, fix)
 
 

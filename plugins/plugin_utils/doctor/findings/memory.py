@@ -1,10 +1,15 @@
 """What is wrong with the memory of a server: its limit, eviction, fragmentation, swap. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
+from ansible_collections.cistern.core.plugins.module_utils.redis import writes
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import FULL_RATIO
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, share_text
 
 # How many keys have to go in the second between the two samples.
 EVICTS = 1
+MIN_LIMIT_BYTES = 64 << 20
+# The rest of a machine's memory is left for forks, buffers and the operating system.
+MACHINE_RATIO = 0.75
 
 
 def judge(case):
@@ -16,7 +21,7 @@ def judge(case):
     yield from _machines(case)
 
 
-def _keys(info):
+def count_keys(info):
     """Return how many keys there are, and how many of them have a time to live."""
     databases = [
         dict(part.split("=") for part in str(text).split(",")) for name, text in info.items() if name[:2] == "db"
@@ -24,40 +29,65 @@ def _keys(info):
     return tuple(sum(int(each.get(kind, 0)) for each in databases) for kind in ("keys", "expires"))
 
 
+def suggest_limit(case, host, may_lower=False):
+    """Return (evidence, command) for a maxmemory that is above the memory in use and fits the machine.
+
+    If there is no such value, the command only lists the largest keys.
+    """
+    want, memory = case.want["hosts"][host], case.reported(host, "machine")["memory"]
+    info = case.reported(host, "redis").get("info", {})
+    used, limit = info.get("used_memory", 0), 0 if may_lower else info.get("maxmemory", 0)
+    others = [each for other, each in _get_limits(case, host).items() if other != host]
+    budget = MACHINE_RATIO * memory["total"]
+    # If the other instances are oversized too, the next runs of the doctor report them.
+    ceiling = min(max(budget - sum(others), budget / (len(others) + 1) if may_lower else 0), used + memory["available"])
+    megabytes = int(ceiling if may_lower else min(ceiling, max(2 * used, 2 * limit, MIN_LIMIT_BYTES))) >> 20
+    if not used or megabytes << 20 <= max(limit, used / FULL_RATIO):
+        advice = "The machine has too little memory for a suitable maxmemory. Delete keys or add memory."
+        return {"recovery": advice}, cli(want["redis"], "--bigkeys")
+    advice = f"The command is temporary. Also set maxmemory: {megabytes}mb in the inventory and run the playbook."
+    return {"recovery": advice}, cli(want["redis"], f"config set maxmemory {megabytes}mb")
+
+
+def _get_limits(case, host):
+    """Return {host: maxmemory} for the instances on a host's machine."""
+    hosts = case.want["hosts"]
+    return {
+        other: state.get("info", {}).get("maxmemory", 0)
+        for other, _want, state in case.having("redis")
+        if hosts[other]["machine"] == hosts[host]["machine"]
+    }
+
+
 def _limit(case, host, want, state):
     info = state["later"]
     used, limit, policy = info["used_memory"], info["maxmemory"], info["maxmemory_policy"]
-    keys, expires = _keys(info)
+    keys, expires = count_keys(info)
     evidence = {
         "used_memory": size(used),
         "maxmemory": f"{size(limit)} ({share_text(used, limit)} used)" if limit else "0, no limit",
         "maxmemory-policy": policy,
         "keys": f"{keys}, {expires} with a time to live",
     }
-    raises = cli(want, f"config set maxmemory {max(2 * limit, 64 << 20)}")
+    advice, raises = suggest_limit(case, host)
+    evidence |= advice
     if not limit:
-        yield case.found(
-            "memory-unlimited",
-            host,
-            "maxmemory is 0: the server may take all memory of its machine.",
-            evidence,
-            cli(want, "config set maxmemory 256mb"),
-        )
+        message = "maxmemory is 0, so the server can use all of the machine's memory."
+        yield case.found("memory-unlimited", host, message, evidence, raises)
         return
-    # a policy that has nothing to evict refuses writes as noeviction does
-    stuck = policy == "noeviction" or (policy.startswith("volatile-") and not expires)
-    if used >= 0.99 * limit and stuck:
-        yield case.found(
-            "memory-full", host, "The memory is full and nothing may be evicted: writes fail.", evidence, raises
-        )
-    elif used >= case.limits["memory_share"] * limit and stuck:
-        yield case.found("memory-near-limit", host, "Writes will fail soon: the memory fills up.", evidence, raises)
-    elif used >= case.limits["memory_share"] * limit:
-        yield case.found("memory-at-limit", host, "The cache is as full as it may be.", evidence, raises)
+    is_near_limit = used >= case.limits["memory_share"] * limit
+    if writes.is_out_of_memory(info, keys, expires):
+        message = "The server has reached maxmemory and cannot evict keys, so writes fail (OOM)."
+        yield case.found("memory-full", host, message, evidence, raises)
+    elif is_near_limit and not writes.can_evict(info, expires):
+        message = "The server is close to maxmemory and cannot evict keys, so writes will fail soon."
+        yield case.found("memory-near-limit", host, message, evidence, raises)
+    elif is_near_limit:
+        yield case.found("memory-at-limit", host, "The cache is full and evicts keys as needed.", evidence, raises)
     evicted = info["evicted_keys"] - state["info"]["evicted_keys"]
     if evicted >= EVICTS:
         evidence = {**evidence, "evicted": f"{evicted} keys in {state['seconds']} s, {info['evicted_keys']} in all"}
-        yield case.found("memory-evicting", host, "Keys are evicted all the time.", evidence, raises)
+        yield case.found("memory-evicting", host, "The server is evicting keys.", evidence, raises)
     if keys >= case.limits["keys_without_ttl_keys"] and keys - expires > case.limits["keys_without_ttl_share"] * keys:
         # where nothing is evicted, they fill the memory for good
         severity = "" if policy.startswith("allkeys-") else "warning"
@@ -97,14 +127,11 @@ def _waste(case, host, want, state):
 
 
 def _machines(case):
-    """The limits of all instances of a machine, beside the memory it has."""
-    of: dict = {}
-    for host, _want, state in case.having("redis"):
-        limit = state.get("info", {}).get("maxmemory", 0)
-        of.setdefault(case.want["hosts"][host]["machine"], {})[host] = limit
+    """Compare the sum of the limits on each machine with its memory."""
     for host, machine in case.machines("redis"):
-        limits = of.get(case.want["hosts"][host]["machine"], {})
+        limits = _get_limits(case, host)
         if sum(limits.values()) > machine["memory"]["total"]:
-            evidence = {"maxmemory": size(sum(limits.values())), "memory": size(machine["memory"]["total"])}
-            fix = cli(case.want["hosts"][host]["redis"], f"config set maxmemory {machine['memory']['total'] // 2}")
-            yield case.found("memory-over-machine", host, "maxmemory is more than the machine has.", evidence, fix)
+            largest = max(limits, key=limits.__getitem__)
+            advice, fix = suggest_limit(case, largest, may_lower=True)
+            evidence = {"maxmemory": size(sum(limits.values())), "memory": size(machine["memory"]["total"]), **advice}
+            yield case.found("memory-over-machine", largest, "maxmemory exceeds the machine's memory.", evidence, fix)

@@ -2,6 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, seconds_text, share_text
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.memory import suggest_limit
 
 
 def judge(case):
@@ -84,7 +85,7 @@ def _hits(case, host, want, state):
     # a replica is told its deletions and counts them as commands too, but has no lookups
     calls = [dict(part.split("=") for part in str(text).split(",")) for name, text in info.items() if "cmdstat" in name]
     gone["deleted"] = sum(int(each.get("calls", 0)) for each in calls)
-    most = max(gone, key=lambda name: gone[name])
+    most = max(gone, key=lambda name: gone[name]) if any(gone.values()) else "expired"
     causes = {"evicted": "it needs more memory", "expired": "times to live are short", "deleted": "much is invalidated"}
     evidence = {
         "hit rate": f"{share_text(info['keyspace_hits'], lookups)} of {lookups} lookups",
@@ -95,8 +96,8 @@ def _hits(case, host, want, state):
         "most likely": causes[most] if gone[most] else "keys are asked for before they are written",
     }
     fixes = {
-        "evicted": f"config set maxmemory {max(2 * info['maxmemory'], 64 << 20)}",
         "expired": "info stats | grep -E '^(expired_keys|keyspace)'",
         "deleted": "info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'",
     }
-    yield case.found("hit-rate-low", host, "Most lookups miss.", evidence, cli(want, fixes[most]))
+    advice, fix = suggest_limit(case, host) if most == "evicted" else ({}, cli(want, fixes[most]))
+    yield case.found("hit-rate-low", host, "The hit rate is low.", evidence | advice, fix)

@@ -1,6 +1,7 @@
 """What is wrong with what a server keeps on disk: snapshots, AOF, forks. Pure."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, seconds_text
+from ansible_collections.cistern.core.plugins.module_utils.redis import writes
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, seconds_text, word
 
 
 def judge(case):
@@ -13,9 +14,9 @@ def judge(case):
             yield case.found(
                 "disk-not-writable",
                 host,
-                f"The server may not write into {want['folder']}.",
+                f"The server has no write permission for {want['folder']}.",
                 {"folder": want["folder"]},
-                case.play("redis", limit=host),
+                case.converge(host),
             )
 
 
@@ -25,29 +26,20 @@ def _keeps(state):
 
 
 def _saves(case, host, want, state, info):
-    config = state.get("config", {})
+    inspect = f"tail --lines 20 {word(want['log'])}; " if want["log"] else ""
+    inspect += f"df --human-readable {word(want['folder'])}"
     if info.get("rdb_last_bgsave_status") != "ok":
-        stops = config.get("stop-writes-on-bgsave-error") == "yes" and bool(config.get("save"))
+        stops = writes.is_blocked_by_snapshot(info, state.get("config", {}))
         evidence = {
             "rdb_last_bgsave_status": info.get("rdb_last_bgsave_status"),
             "rdb_changes_since_last_save": f"{info.get('rdb_changes_since_last_save')} changes",
-            "writes": "refused until one succeeds (MISCONF)" if stops else "",
+            "writes": "rejected until a snapshot succeeds (MISCONF)" if stops else "",
         }
-        yield case.found(
-            "save-failed",
-            host,
-            "The last snapshot failed.",
-            evidence,
-            f"tail --lines 20 {want['log']}; df --human-readable {want['folder']}",
-        )
-    if info.get("aof_enabled") and info.get("aof_last_write_status", "ok") != "ok":
-        yield case.found(
-            "aof-failed",
-            host,
-            "The AOF cannot be written, and writes are refused.",
-            {"aof_last_write_status": info["aof_last_write_status"]},
-            f"tail --lines 20 {want['log']}; df --human-readable {want['folder']}",
-        )
+        fix = f"{inspect}; {cli(want, 'bgsave')}"
+        yield case.found("save-failed", host, "The last snapshot failed.", evidence, fix, "" if stops else "warning")
+    if writes.is_blocked_by_aof(info):
+        evidence = {"aof_last_write_status": info["aof_last_write_status"]}
+        yield case.found("aof-failed", host, "The server cannot write its AOF, and rejects writes.", evidence, inspect)
     if info.get("aof_enabled") and info.get("aof_last_bgrewrite_status", "ok") != "ok":
         fix = cli(want, "bgrewriteaof")
         yield case.found(

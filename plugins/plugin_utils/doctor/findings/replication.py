@@ -1,9 +1,10 @@
 """What is wrong between the instances of a deployment: primaries, links, lag. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text, size
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key, monitor_name
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, seconds_text, word
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, writes
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, seconds_text
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import clusters
 
 
 def judge(case):
@@ -11,6 +12,31 @@ def judge(case):
     for name, deployment in case.want["deployments"].items():
         if modes.of_deployment(deployment).linked:
             yield from _deployment(case, name, deployment)
+    for host, _want, state in case.having("redis"):
+        info, config = state.get("later", {}), state.get("config", {})
+        if info.get("role") == "master" and writes.has_too_few_replicas(info, config):
+            evidence = {
+                "min-replicas-to-write": count_text(int(config["min-replicas-to-write"]), "replica"),
+                "in sync": count_text(info["min_slaves_good_slaves"], "replica"),
+            }
+            message = "The primary rejects writes (NOREPLICAS) because too few replicas are in sync."
+            yield case.found("replication-min-replicas", host, message, evidence, case.converge(host))
+
+
+def find_redundant_hosts(case):
+    """Return the hosts whose instance is not needed for writes. An instance with an unknown role counts as needed."""
+    redundant = set()
+    for deployment in case.want["deployments"].values():
+        mode = modes.of_deployment(deployment)
+        if mode.linked:
+            redundant |= {host for host, info in infos(case, deployment).items() if info["role"] != "master"}
+        if mode.replicated and (serving := primaries(case, deployment)):
+            redundant |= {node["host"] for node in deployment["nodes"]} - set(serving)
+    for cluster in clusters(case):
+        hosts, owners = set(cluster.hosts.values()), set(map(cluster.host, cluster.now.primaries()))
+        # An owner that cannot be identified could be any of the stopped nodes.
+        redundant |= hosts - owners if owners and owners <= hosts else set()
+    return redundant
 
 
 def infos(case, deployment):
@@ -27,7 +53,7 @@ def primaries(case, deployment):
 
 def _deployment(case, name, deployment):
     observed = [node["host"] for node in deployment["nodes"] if node["host"] in case.evidence]
-    found, endpoints = infos(case, deployment), {node["host"]: node["endpoint"] for node in deployment["nodes"]}
+    found = infos(case, deployment)
     if not observed:
         return
     masters = primaries(case, deployment)
@@ -36,20 +62,14 @@ def _deployment(case, name, deployment):
     everyone = len(observed) == len(deployment["nodes"])
     one_primary = modes.of_deployment(deployment).replicated
     if one_primary and not masters and everyone:
-        fix = case.play("redis")
-        if modes.of_deployment(deployment).has_sentinels and deployment["sentinels"]:
-            # the host of the finding may run none
-            address, _sep, port = deployment["sentinels"][0]["endpoint"].rpartition(" ")
-            fix = cli({"addresses": [address], "port": int(port)}, f"sentinel master {word(monitor_name(deployment))}")
-        yield case.found("replication-no-primary", observed[0], f"No instance of {name} is primary.", parts, fix)
+        fix = case.converge(observed[0])
+        yield case.found("replication-no-primary", observed[0], f"{name} has no primary.", parts, fix)
     if one_primary and len(masters) > 1:
         with_replicas = [host for host in masters if found[host].get("connected_slaves")]
         lone = [host for host in masters if host not in with_replicas] or masters[1:]
-        of = endpoints[next(host for host in masters if host != lone[0])]
-        server = case.want["hosts"][lone[0]]["redis"]
-        fix = case.play("redis") if modes.of_deployment(deployment).has_sentinels else cli(server, f"replicaof {of}")
-        message = f"{name} has {len(masters)} primaries, {hosts_text(masters)}: each takes writes that the others lack."
-        yield case.found("replication-two-primaries", lone[0], message, parts, fix)
+        message = f"{name} has {len(masters)} primaries (split brain): {hosts_text(masters)}."
+        # REPLICAOF would discard one side's writes without the data-safety guard.
+        yield case.found("replication-two-primaries", lone[0], message, parts, case.converge(lone[0]))
     for host, info in found.items():
         want = case.want["hosts"][host]["redis"]
         if info["role"] == "master":
@@ -59,13 +79,6 @@ def _deployment(case, name, deployment):
 
 
 def _primary(case, host, want, deployment, info):
-    need = int(case.reported(host, "redis").get("config", {}).get("min-replicas-to-write") or 0)
-    good = info.get("min_slaves_good_slaves", 0)
-    if need and good < need:
-        evidence = {"min-replicas-to-write": count_text(need, "replica"), "good": count_text(good, "replica")}
-        fix = cli(want, "info replication")
-        message = "The primary refuses writes (NOREPLICAS): too few replicas follow it closely."
-        yield case.found("replication-min-replicas", host, message, evidence, fix)
     known = {node["endpoint"] for node in deployment["nodes"]}
     attached = [dict(part.split("=") for part in str(info[key]).split(",")) for key in info if _is_replica(key)]
     strangers = [
@@ -90,8 +103,8 @@ def _replica(case, host, want, deployment, info, found, masters):
     log = f"tail --lines 30 {want['log']}"
     whom = hosts.get(of, of)
     if whom not in hosts.values() or (whom in found and whom not in masters):
-        message = f"The replica follows {whom}, which is no primary of the deployment."
-        yield case.found("replication-wrong-primary", host, message, {"follows": of}, case.play("redis", limit=host))
+        message = f"The replica follows {whom}, which is not a primary of the deployment."
+        yield case.found("replication-wrong-primary", host, message, {"follows": of}, case.converge(host))
     elif info.get("master_sync_in_progress"):
         yield case.found("replication-syncing", host, f"The replica copies all data of {whom}.", {}, log)
     elif info.get("master_link_status") != "up":

@@ -29,7 +29,7 @@ def _deployment(case, name, deployment, ends):
     hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
     if len(deployment["sentinels"]) < LEAST:
         first, count = next(iter(ends)), len(deployment["sentinels"])
-        text = f"{name} has {count_text(count, 'Sentinel')}: fewer than three cannot lose one."
+        text = f"{name} has {count_text(count, 'Sentinel')}, too few to tolerate a failure. Add more to the inventory."
         yield case.found("sentinel-too-few", first, text, {}, case.play("redis"))
     for host, state in reported.items():
         if state.get("answers") and name not in state["monitors"]:
@@ -47,7 +47,9 @@ def _deployment(case, name, deployment, ends):
 
 
 def _quorum(case, name, deployment, ends, knows, able):
-    if not able:
+    # CKQUORUM notices lost peers only after down-after-milliseconds.
+    lost = [host for host in ends if host not in knows and case.reported(host, "sentinel")]
+    if not able or 2 * len(lost) >= len(deployment["sentinels"]):
         first = next(iter(knows), next(iter(ends)))
         answers = [host for host in ends if host in knows]
         evidence = {
@@ -55,7 +57,7 @@ def _quorum(case, name, deployment, ends, knows, able):
             "quorum": count_text(deployment["quorum"], "Sentinel"),
             "says": knows[first]["ckquorum_says"] if first in knows else "",
         }
-        message = f"The Sentinels of {name} cannot fail over: no majority of them reaches each other."
+        message = f"The Sentinels of {name} have no quorum, so failover is impossible."
         fix = case.play("redis", "--tags redis_sentinel")
         yield case.found("sentinel-no-quorum", first, message, evidence, fix)
         return
@@ -111,8 +113,9 @@ def _others(case, host, state, deployment, hosts):
     stale += [f"Sentinel {endpoint}" for endpoint in state["sentinels"] if endpoint not in ends]
     name = monitor_name(deployment)
     if stale:
-        fix = cli(server, f"sentinel reset {word(name)}")
-        text = "The Sentinel knows what the inventory lacks, and counts it in."
+        # The playbook resets one Sentinel at a time, and only while the primary is reachable.
+        fix = case.converge(host, "--tags redis_sentinel")
+        text = "The Sentinel still lists members that are not in the inventory."
         yield case.found("sentinel-stale", host, text, {"knows": stale}, fix)
     own = {endpoint for endpoint, of in ends.items() if of == host}
     missing = [of for endpoint, of in ends.items() if endpoint not in state["sentinels"] and endpoint not in own]

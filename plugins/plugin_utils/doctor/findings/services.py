@@ -2,9 +2,9 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import hosts_text, word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import startup
 
 NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
-PLAYS = {"redis": "redis", "sentinel": "redis", "citus": "citus"}
 
 
 def judge(case):
@@ -27,24 +27,24 @@ def _unit(case, part, host, want, state):
         "result": unit.get("result") if unit.get("result") != "success" else "",
         "last lines": log,
     }
-    # An empty Citus node is provisioned only together with the nodes that know whether it should hold data.
-    fix = case.play(PLAYS[part], limit="" if part == "citus" else host)
+    fix = case.converge(host, part=part)
+    start = f"systemctl start {word(want['unit'])}"
+    if part == "citus" and not state["data"]["is_initialized"]:
+        start = case.converge(host, "--check", part=part)
     running = unit["active"] in ("active", "reloading")
     name = NAMES[part]
     if unit["load"] == "not-found":
         yield case.found(f"{part}-missing", host, f"{name} is not installed.", {"unit": want["unit"]}, fix)
+    elif state.get("blocked"):
+        yield startup.describe_block(case, host, state["blocked"])
+    elif state.get("corruption"):
+        yield startup.describe_corruption(case, host, want, state["corruption"])
     elif unit["active"] == "failed" or unit.get("sub") == "auto-restart":
-        yield case.found(
-            f"{part}-failed",
-            host,
-            f"{want['unit']} has failed and does not run.",
-            evidence,
-            fix if part != "citus" else f"systemctl restart {word(want['unit'])}",
-        )
+        message = f"{want['unit']} has failed."
+        yield case.found(f"{part}-failed", host, message, evidence, start if part == "citus" else fix)
     elif not running:
         state_text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit["active"], "is stopped")
-        fix = f"systemctl start {word(want['unit'])}"
-        yield case.found(f"{part}-stopped", host, f"{want['unit']} {state_text}.", evidence, fix)
+        yield case.found(f"{part}-stopped", host, f"{want['unit']} {state_text}.", evidence, start)
     elif unit.get("restarts"):
         evidence = {"restarts": count_text(unit["restarts"], "time"), "last lines": log}
         fix = f"journalctl --unit {word(want['unit'])} --lines 100; systemctl reset-failed {word(want['unit'])}"
@@ -88,9 +88,9 @@ def _listens(case, part, host, want, state):
         yield case.found(
             f"{part}-not-listening",
             host,
-            f"{NAMES[part]} runs and does not listen on {hosts_text(missing)} port {want['port']}, where clients go.",
+            f"{NAMES[part]} is running but is not listening on {hosts_text(missing)} port {want['port']}.",
             {"listens on": hosts_text(dict.fromkeys(elsewhere)) or "nothing"},
-            case.play(PLAYS[part], limit=host),
+            case.converge(host, part=part),
         )
 
 
@@ -100,14 +100,14 @@ def _connects(state, address, port):
 
 def _file(case, part, host, want, state):
     file = state["file"]
-    fix = case.play(PLAYS[part], limit=host)
+    fix = case.converge(host, part=part)
     if not file["exists"] and state["unit"]["load"] != "not-found":
         yield case.found(f"{part}-conf-broken", host, f"{want['conf']} cannot be read.", {"why": file.get("why")}, fix)
     if file.get("problem"):
         yield case.found(
             f"{part}-conf-broken",
             host,
-            f"{NAMES[part]} would not start with its {want['conf']}.",
+            f"{NAMES[part]} cannot start with {want['conf']}.",
             {"why": file["problem"]},
             fix,
         )

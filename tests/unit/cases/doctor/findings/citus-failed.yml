@@ -23,7 +23,7 @@ fires:
       - [failed, failed]
       - exit-code
       - 'FATAL:  data directory has wrong ownership'
-    fix: systemctl restart postgresql@17-citus.service
+    fix: systemctl start postgresql@17-citus.service
 quiet:
   have:
     db1:

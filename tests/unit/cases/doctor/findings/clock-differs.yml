@@ -9,7 +9,7 @@ fires:
   finding:
     message: [redis1]
     evidence: [3.5 s]
-    fix: timedatectl set-ntp true
+    fix: timedatectl set-ntp true || apt-get install systemd-timesyncd
 # the exchange itself takes a second, so this difference is not proven
 quiet:
   have:

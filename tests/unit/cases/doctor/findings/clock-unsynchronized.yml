@@ -8,7 +8,7 @@ fires:
   findings:
     - redis1 clock-unsynchronized
   finding:
-    fix: timedatectl set-ntp true
+    fix: timedatectl set-ntp true || apt-get install systemd-timesyncd
 # a container has the clock of its machine
 quiet:
   have:

@@ -18,9 +18,7 @@ fires:
   finding:
     message: [feed, 192.0.2.99 6379]
     evidence: [[id-stranger, 192.0.2.99 6379], [1, 12000]]
-    fix: >-
-      for node in 192.0.2.21:6379 192.0.2.22:6379 192.0.2.23:6379 192.0.2.21:6380 192.0.2.22:6380 192.0.2.23:6380;
-      do redis-cli -u redis://$node cluster forget id-stranger; done
+    fix: redis-cli cluster nodes
 quiet:
   # it has begun to join, and nobody has let it in
   have:

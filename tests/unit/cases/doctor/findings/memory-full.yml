@@ -16,7 +16,7 @@ fires:
       - [maxmemory, 256.0 MiB, 99.6 %]
       - [maxmemory-policy, noeviction]
       - [1000, 1000]
-    fix: redis-cli config set maxmemory 536870912
+    fix: redis-cli config set maxmemory 512mb
 quiet:
   have:
     redis1:

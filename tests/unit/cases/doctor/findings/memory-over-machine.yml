@@ -10,7 +10,7 @@ fires:
     - redis1 memory-over-machine
   finding:
     evidence: [[maxmemory, 5.0 GiB], 4.0 GiB]
-    fix: redis-cli config set maxmemory 2147483648
+    fix: redis-cli config set maxmemory 3072mb
 quiet:
   have:
     redis1:

@@ -16,6 +16,7 @@ fires:
   findings:
     - redis2 redis-busy
   finding:
+    severity: warning
     evidence: [BUSY Redis is busy running a script.]
     fix: redis-cli script kill
 quiet:

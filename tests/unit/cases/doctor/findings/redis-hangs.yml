@@ -18,6 +18,7 @@ fires:
   findings:
     - redis2 redis-hangs
   finding:
+    severity: warning
     evidence: [no answer in time]
     fix: journalctl --unit redis-server.service --lines 50
 quiet:

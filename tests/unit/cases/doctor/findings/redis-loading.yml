@@ -43,6 +43,7 @@ fires:
   findings:
     - redis2 redis-loading
   finding:
+    severity: warning
     fix: redis-cli info persistence | grep ^loading
 quiet:
   have:

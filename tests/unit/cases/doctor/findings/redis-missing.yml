@@ -27,8 +27,9 @@ fires:
   findings:
     - redis2 redis-missing
   finding:
+    severity: warning
     evidence: [redis-server.service]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -15,9 +15,10 @@ fires:
   findings:
     - redis2 redis-not-listening
   finding:
+    severity: warning
     message: [192.0.2.12, 6379]
     evidence: [[127.0.0.1, 6379]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -20,7 +20,7 @@ fires:
   finding:
     message: [redis_password]
     evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/redis.conf]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 # the server takes the password; that its file has another one is drift
 quiet:
   have:

@@ -23,6 +23,7 @@ fires:
   findings:
     - redis2 redis-port-taken
   finding:
+    severity: warning
     message: [6379]
     evidence: [[nc, 7]]
     fix: ss --listening --tcp --numeric --processes 'sport = :6379'

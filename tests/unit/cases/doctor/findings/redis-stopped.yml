@@ -25,6 +25,7 @@ fires:
   findings:
     - redis2 redis-stopped
   finding:
+    severity: warning
     message: [redis-server.service]
     evidence: [redis-server.service, [inactive, dead]]
     fix: systemctl start redis-server.service

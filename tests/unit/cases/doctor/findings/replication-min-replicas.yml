@@ -11,7 +11,7 @@ fires:
   finding:
     message: [NOREPLICAS]
     evidence: [[min-replicas-to-write, 1], 0]
-    fix: redis-cli info replication
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:
   have:
     redis1:

@@ -31,7 +31,7 @@ fires:
   finding:
     message: [cache]
     evidence: [[redis1, replica], [redis2, replica], [redis3, replica]]
-    fix: redis-cli -h 192.0.2.11 -p 26379 sentinel master cache
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 # after a failover
 quiet:
   have:

@@ -10,7 +10,7 @@ fires:
     - redis1 save-failed
   finding:
     evidence: [[rdb_last_bgsave_status, err], [rdb_changes_since_last_save, 3], MISCONF]
-    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis
+    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis; redis-cli bgsave
 quiet:
   have:
     redis1:

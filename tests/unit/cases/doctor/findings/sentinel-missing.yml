@@ -27,7 +27,7 @@ fires:
     - redis2 sentinel-missing
   finding:
     evidence: [redis-sentinel.service]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis2
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -1,0 +1,45 @@
+"""The causes of a failed Redis start that another start cannot resolve. Read-only."""
+
+import json
+import os
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.host import logs
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+
+LOG_BYTES = 32 << 10
+# Messages from src/aof.c and src/rdb.c. The RDB errors also apply to the base file of an AOF.
+AOF_ERRORS = r"(Bad file format|Unexpected end of file) reading the append only file"
+RDB_ERRORS = r"Short read or OOM loading DB|Internal error in RDB reading|Wrong RDB checksum|Wrong signature trying to"
+STARTED = "eady to accept connections"
+
+
+def find_block(unit):
+    """Return {message, waits_for: [host]} if the start guard blocked the last start, otherwise None."""
+    return json.loads(start_guard.read(unit, "blocked") or "null")
+
+
+def find_corruption(want, settings, journal):
+    """Return {error, format, file, entries, has_guard} for a load error since the last start, otherwise None.
+
+    `format` ("aof" or "rdb") is that of the damaged part, and `file` is the argument for its redis-check program.
+    `entries` are the RDB and AOF files and directories in the data directory.
+    """
+    log = (logs.tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
+    errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]
+    settings = {**settings, "dir": want["folder"]}
+    rdb, aof = data_files.list_files(settings)
+    loaded = sorted(aof if settings.get("appendonly") == "yes" else rdb)
+    if not errors or not loaded:
+        return None
+    is_aof = bool(re.search(AOF_ERRORS, errors[-1]))
+    marker = ".manifest" if is_aof else ".base."
+    names = {os.path.relpath(path, want["folder"]).split(os.sep)[0] for path in (*rdb, *aof)}
+    return {
+        "error": logs.last(errors[-1])[0],
+        "format": "aof" if is_aof else "rdb",
+        "file": next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
+        "entries": [os.path.join(want["folder"], name) for name in sorted(names)],
+        "has_guard": start_guard.read(want["unit"], "json") is not None,
+    }

@@ -1,0 +1,59 @@
+"""The doctor, the run's health check and the exporter's query detect the same faults of Citus nodes."""
+
+import types
+from unittest import mock
+
+import yaml
+from ansible_collections.cistern.core.plugins.module_utils.citus import health
+from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
+from ansible_collections.cistern.core.plugins.module_utils.host import logs
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
+from doctor_evidence import ROOT, judged
+from local_citus import DATABASE
+
+EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml").read_text())
+
+
+def diagnose(cluster):
+    """Return the findings for the coordinator's view of the nodes."""
+    coordinator = cluster.coordinator
+
+    def run(*command):
+        environment = [f"PGHOST={coordinator.socket_dir}", f"PGUSER={coordinator.user}"]
+        return logs.run("env", *environment, *command[command.index("env") + 1 :])
+
+    with mock.patch.object(probe, "logs", types.SimpleNamespace(run=run, SECONDS=logs.SECONDS)):
+        view = probe.query({"port": coordinator.port, "database": DATABASE}, probe.NODES_QUERY)
+    nodes = [{**node.inventory_entry(), "state": "present"} for node in cluster.nodes]
+    want = {"cluster": {"database": DATABASE, "nodes": nodes}}
+    return judged({"want": want, "have": {"db1": {"citus": {"nodes": view}}}})[0]
+
+
+def assert_reported(cluster, code):
+    nodes = [node.inventory_entry() for node in cluster.nodes]
+    assert list(
+        map(code_of, health.find_problems({**cluster.coordinator.module_params(DATABASE), "nodes": nodes}))
+    ) == [code]
+    [finding] = diagnose(cluster)
+    assert finding.id in PROBLEMS[code].findings and finding.severity == PROBLEMS[code].severity
+    assert cluster.workers[0].name in finding.message
+
+
+def test_reports_inactive_read_only_and_stopped_worker(empty_cluster):
+    cluster, worker = empty_cluster, empty_cluster.workers[0]
+    assert diagnose(cluster) == []
+
+    cluster.sql("UPDATE pg_dist_node SET isactive = false WHERE nodename = %s", [worker.address])
+    assert_reported(cluster, "CITUS_NODE_INACTIVE")
+    cluster.run("citus_node")
+    assert diagnose(cluster) == []
+
+    assert worker.sql(EXPORTER_QUERIES["citus_local"]["query"]) == [(0, 0)]
+    worker.configure({"default_transaction_read_only": "on"})
+    worker.restart()
+    assert_reported(cluster, "CITUS_NODE_READ_ONLY")
+    assert worker.sql(EXPORTER_QUERIES["citus_local"]["query"]) == [(0, 1)]
+
+    worker.stop()
+    assert_reported(cluster, "CITUS_NODE_UNREACHABLE")

@@ -1,0 +1,144 @@
+"""The doctor's commands, executed by a shell as printed, resolve the finding without losing keys."""
+
+import os
+import shlex
+
+import pytest
+import redis
+from local_deployment import Deployment
+from local_doctor import diagnose, paste
+from local_keys import wait_for_keys
+from waiting import wait_for
+
+AOF = {"appendonly": True}
+BUSY = ("aof_rewrite_in_progress", "aof_rewrite_scheduled", "master_sync_in_progress")
+
+
+def create(network, size=1, config=None):
+    """Return a deployment with 500 keys, followed by its instances. Each key is a separate command in the AOF."""
+    mode = "replication" if size > 1 else "standalone"
+    variables = {"redis_config": config or {}, "redis_start_guard_timeout": 0}
+    deployment = Deployment(network, size, redis_mode=mode, **variables).converge()
+    for server in deployment.instances:
+        wait_for(lambda server=server: not any(map(server.call("INFO").get, BUSY)), 60)
+    with deployment.instances[0].client().pipeline(transaction=False) as pipeline:
+        for number in range(500):
+            pipeline.set(f"key:{number}", number)
+        pipeline.execute()
+    wait_for_keys(deployment.instances, 500)
+    return deployment, *deployment.instances
+
+
+def corrupt(server, pattern):
+    """Stop a server, overwrite the middle of a data file, and return the file's content after a failed start."""
+    server.service.stop()
+    path = max(server.data_directory.glob(pattern), key=lambda each: each.stat().st_size)
+    content, stat = path.read_bytes(), path.stat()
+    content = content[: len(content) // 2] + b"\xf0" * 100 + content[len(content) // 2 + 100 :]
+    path.write_bytes(content)
+    # The start guard would notice a modified file and replace it with a replica's data.
+    os.utime(path, ns=(stat.st_atime_ns, stat.st_mtime_ns))
+    with pytest.raises(RuntimeError):
+        server.service.start()
+    return content
+
+
+def read_kept_files(server):
+    return [path.read_bytes() for path in server.data_directory.glob("cistern-kept-corrupt-*/**/*") if path.is_file()]
+
+
+@pytest.mark.parametrize(
+    ("limit", "policy", "finding"), [("5mb", "noeviction", "memory-full"), (0, "allkeys-lru", "memory-unlimited")]
+)
+def test_suggested_maxmemory_exceeds_the_memory_in_use(network, limit, policy, finding):
+    deployment, server = create(network, config={"save": []})
+    server.call("CONFIG SET", "maxmemory", 0, "maxmemory-policy", policy)
+    server.call("SETRANGE", "large", 260 << 20, "x")
+    server.call("CONFIG SET", "maxmemory", limit)
+
+    paste(diagnose(deployment).mend(finding, server.name), server)
+
+    assert server.call("SET", "new", 1) and server.call("DBSIZE") == 502
+    assert not [each for each in diagnose(deployment).document["findings"] if each["id"].startswith("memory-")]
+    # The guard accepts the same value in the inventory.
+    deployment.variables["redis_config"] |= server.call("CONFIG GET", "maxmemory*")
+    deployment.validate()
+
+
+def test_failed_save_is_retried(network):
+    deployment, server = create(network)
+    obstacle = server.data_directory / "dump.rdb"
+    obstacle.unlink(missing_ok=True)
+    obstacle.mkdir()
+    server.call("BGSAVE")
+    wait_for(lambda: server.call("INFO", "persistence")["rdb_last_bgsave_status"] == "err", 60)
+    command = diagnose(deployment).mend("save-failed", server.name)
+    obstacle.rmdir()
+    with pytest.raises(redis.ResponseError, match="MISCONF"):
+        server.call("SET", "new", 1)
+    paste(command, server)
+    wait_for(lambda: server.call("SET", "new", 1), 10)
+
+
+def test_corrupt_aof_is_truncated_only_after_confirmation(network):
+    deployment, server = create(network, config=AOF)
+    original = corrupt(server, "appendonlydir/*.incr.aof")
+    found = diagnose(deployment)
+    assert found.critical == {("redis-data-corrupt", server.name)}, found.output
+    command = found.mend("redis-data-corrupt", server.name)
+
+    assert paste(command, server, answer="n", check=False).returncode != 0
+    assert original in [path.read_bytes() for path in server.data_directory.glob("appendonlydir/*")]
+
+    paste(command, server, answer="y")
+    assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
+    server.service.stop()
+    assert diagnose(deployment).critical == {("redis-stopped", server.name)}
+
+
+def test_only_copy_of_a_corrupt_snapshot_is_left_in_place(network):
+    deployment, server = create(network)
+    original = corrupt(server, "dump.rdb")
+    result = paste(diagnose(deployment).mend("redis-data-corrupt", server.name), server, check=False)
+    assert "RDB ERROR DETECTED" in result.stdout
+    assert (server.data_directory / "dump.rdb").read_bytes() == original
+
+
+@pytest.mark.parametrize(
+    ("index", "config", "pattern", "severity"),
+    [(0, AOF, "appendonlydir/*.incr.aof", "critical"), (1, {}, "dump.rdb", "warning")],
+    ids=["primary-aof", "replica-rdb"],
+)
+def test_corrupt_member_recovers_all_keys_from_its_peer(network, index, config, pattern, severity):
+    deployment, primary, replica = create(network, 2, config)
+    server = deployment.instances[index]
+    original = corrupt(server, pattern)
+    found = diagnose(deployment)
+    assert ("redis-data-corrupt", server.name) in found.of(severity), found.output
+
+    paste(found.mend("redis-data-corrupt", server.name), server)
+
+    wait_for(lambda: replica.is_replica_of(primary), 60)
+    wait_for_keys(deployment.instances, 500)
+    assert original in read_kept_files(server)
+
+
+def test_blocked_primary_recovers_once_its_replica_is_started(network):
+    deployment, primary, replica = create(network, 2)
+    replica.service.stop()
+    primary.service.stop()
+    (primary.data_directory / "dump.rdb").unlink()
+    with pytest.raises(RuntimeError):
+        primary.service.start()
+    found = diagnose(deployment)
+    assert ("redis-start-blocked", primary.name) in found.critical, found.output
+    assert "REDIS_START_BLOCKED" in found.output
+
+    *ansible, command = shlex.split(found.mend("redis-start-blocked", primary.name))
+    assert replica.name in ansible
+    paste(command, replica)
+    primary.service.start()  # systemd retries automatically.
+
+    wait_for_keys(deployment.instances, 500)
+    primary.service.stop()
+    assert ("redis-stopped", primary.name) in diagnose(deployment).critical

@@ -1,0 +1,152 @@
+"""The run's health check and the doctor reach the same verdict on real servers. Each test undoes its fault."""
+
+import contextlib
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
+from local_deployment import Deployment
+from local_doctor import diagnose
+from waiting import wait_for
+
+
+@pytest.fixture(scope="module")
+def shared_deployment(module_network):
+    # Neither a slow test machine nor a stopped primary may cause a failover.
+    settings = {"down-after-milliseconds": 60000}
+    variables = {"redis_sentinel_config": settings, "redis_config": {"repl-backlog-size": "1mb"}}
+    return Deployment(module_network, 3, redis_mode="sentinel", **variables).converge()
+
+
+@pytest.fixture
+def deployment(shared_deployment):
+    primary, *replicas = shared_deployment.instances
+    wait_for(lambda: all(replica.is_replica_of(primary) for replica in replicas), 60)
+    wait_for(lambda: primary.call("FLUSHALL") and primary.call("SET", "key", 1), 60)
+    return shared_deployment
+
+
+@contextlib.contextmanager
+def configured(server, settings):
+    previous = server.call("CONFIG GET", *settings)
+    try:
+        for name, value in settings.items():
+            server.call("CONFIG SET", name, value)
+        yield
+    finally:
+        for name, value in previous.items():
+            server.call("CONFIG SET", name, value)
+
+
+@contextlib.contextmanager
+def stopped(*servers):
+    for server in servers:
+        server.service.stop()
+    try:
+        yield
+    finally:
+        for server in servers:
+            server.service.start()
+
+
+@contextlib.contextmanager
+def failing_saves(server):
+    def save(status):
+        wait_for(lambda: server.call("BGSAVE"), 60)
+        wait_for(lambda: server.call("INFO", "persistence")["rdb_last_bgsave_status"] == status, 60)
+
+    obstacle = server.data_directory / "dump.rdb"
+    obstacle.unlink(missing_ok=True)
+    obstacle.mkdir()
+    try:
+        save("err")
+        yield
+    finally:
+        obstacle.rmdir()
+        save("ok")
+
+
+def fill(server):
+    """Write 10 MB, or less if the server rejects writes."""
+    with server.client() as client, contextlib.suppress(redis.OutOfMemoryError):
+        for number in range(1000):
+            client.set(f"message:{number}", "x" * 10000)
+
+
+def assert_critical(deployment, code):
+    verdict, found = deployment.health(), diagnose(deployment)
+    assert verdict.get("failed") and [code_of(text) for text in verdict["health"]] == [code], verdict
+    assert found.critical and {name for name, _host in found.critical} <= set(PROBLEMS[code].findings), found.output
+
+
+def assert_warning(deployment, code, server):
+    """The run's warnings come from the observation of each host."""
+    observed = {each.name: {"__observed": {"instance": each.observe()}} for each in deployment.instances}
+    assert code in map(code_of, health.verdict(observed, strict=False)["warnings"])
+    found = diagnose(deployment)
+    assert not deployment.health().get("failed") and not found.critical, found.output
+    assert found.of("warning") & {(name, server.name) for name in PROBLEMS[code].findings}, found.output
+
+
+def assert_writes_fail(server, error):
+    with pytest.raises(redis.ResponseError, match=error):
+        server.call("SET", "new", "x" * 100000)
+
+
+def test_full_lru_cache_is_healthy(deployment):
+    primary = deployment.instances[0]
+    with configured(primary, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"}):
+        fill(primary)
+        assert primary.call("INFO", "stats")["evicted_keys"] > 0
+        assert deployment.health()["health"] == [] and not diagnose(deployment).critical
+
+
+@pytest.mark.parametrize("policy", ["noeviction", "volatile-lru"])
+def test_full_primary_that_cannot_evict_is_critical(deployment, policy):
+    primary = deployment.instances[0]
+    fill(primary)
+    with configured(primary, {"maxmemory-policy": policy, "maxmemory": "5mb"}):
+        assert_writes_fail(primary, "maxmemory")
+        assert_critical(deployment, "REDIS_OUT_OF_MEMORY")
+
+
+def test_too_few_replicas_are_critical_unless_the_check_is_disabled(deployment):
+    primary = deployment.instances[0]
+    with configured(primary, {"min-replicas-to-write": 3}):
+        assert_writes_fail(primary, "NOREPLICAS")
+        assert_critical(deployment, "REDIS_TOO_FEW_REPLICAS")
+        with configured(primary, {"min-replicas-max-lag": 0}):
+            assert primary.call("SET", "new", 1)
+            assert deployment.health()["health"] == [] and not diagnose(deployment).critical
+
+
+def test_failed_save_is_critical_only_if_it_blocks_writes(deployment, monkeypatch):
+    primary, replica, _other = deployment.instances
+    with failing_saves(primary):
+        assert_writes_fail(primary, "MISCONF")
+        assert_critical(deployment, "REDIS_DISK_ERROR")
+        monkeypatch.setitem(primary.variables, "redis_host_config", {"stop-writes-on-bgsave-error": False})
+        with configured(primary, {"stop-writes-on-bgsave-error": "no"}):
+            assert_warning(deployment, "REDIS_PERSISTENCE_FAILED", primary)
+    with failing_saves(replica):
+        assert_warning(deployment, "REDIS_PERSISTENCE_FAILED", replica)
+
+
+def test_lost_replica_is_a_warning(deployment):
+    with stopped(deployment.instances[1]):
+        assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1])
+
+
+def test_lost_quorum_is_critical_before_the_last_sentinel_notices(deployment):
+    with stopped(deployment.sentinels[2]):
+        assert not deployment.health().get("failed") and not diagnose(deployment).critical
+        with stopped(deployment.sentinels[1]):
+            assert_critical(deployment, "SENTINEL_NO_QUORUM")
+
+
+def test_lost_primary_is_critical(network):
+    deployment = Deployment(network, 2, redis_mode="replication").converge()
+    deployment.instances[0].service.stop()
+    assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE")

@@ -1,0 +1,17 @@
+fires:
+  have:
+    db1:
+      citus:
+        nodes:
+          192.0.2.15 5432: {reachable: true, active: false, synced: true, reply: 'off'}
+  findings:
+    - db1 citus-node-inactive
+  finding:
+    message: [db1]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml
+quiet:
+  have:
+    db1:
+      citus:
+        nodes:
+          192.0.2.15 5432: {reachable: true, active: true, synced: true, reply: 'off'}

@@ -1,0 +1,26 @@
+fires:
+  have:
+    redis2:
+      redis:
+        unit: {active: activating, sub: auto-restart, pid: 0}
+        answers: false
+        info: gone
+        later: gone
+        blocked: {message: '[REDIS_START_BLOCKED] The primary redis1 has 0 keys.', waits_for: []}
+  findings:
+    - redis2 redis-start-blocked
+  finding:
+    severity: warning
+    evidence: [REDIS_START_BLOCKED]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --check --limit redis1,redis2,redis3
+quiet:
+  have:
+    redis2:
+      redis:
+        unit: {active: activating, sub: auto-restart, pid: 0}
+        answers: false
+        info: gone
+        later: gone
+        blocked: null
+  findings:
+    - redis2 redis-failed
