@@ -17,6 +17,7 @@ build_ignore:
   - .ansible
   - .ansible-lint
   - .ci
+  - .cistern-pki
   - .config
   - .editorconfig
   - .github
@@ -41,6 +42,7 @@ build_ignore:
   - Makefile
   - mkdocs.yml
   - molecule
+  - pki
   - pyproject.toml
   - reports
   - requirements.in

@@ -24,7 +24,6 @@ all:
           conversations: {column: conversation_id, colocate_with: conversation, shard_count: 4}
           conversation_members: {column: conversation_id, colocate_with: conversation}
           messages: {column: conversation_id, colocate_with: conversation}
-        citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-molecule"
         citus_backup:
           repository: {path: /srv/backup}
           password: throw-away-backup-password

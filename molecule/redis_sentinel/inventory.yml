@@ -9,6 +9,8 @@ all:
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
     redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
     redis_tls: required
+    # Deployments that share a Sentinel have one CA.
+    redis_ca_dir: "{{ __lab_state }}/pki/{{ lab_network }}"
     redis_default_user: false
     redis_users: [{name: chat, cache: true, password: 'throw-away#3 of "the" chat'}]
     firewall_enabled: true

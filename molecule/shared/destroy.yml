@@ -12,3 +12,8 @@
       vars:
         molecule_project: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
         molecule_scenario: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}"
+
+    - name: Remove the CAs in the default directory
+      ansible.builtin.file:
+        path: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') or undef() }}/.cistern-pki"
+        state: absent

@@ -16,6 +16,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 
+HOST_CA = "/etc/ssl/cistern-citus/ca.crt"
+
 
 class ActionModule(InventoryCheck):
     """Returns the nodes of the cluster, the coordinator first.
@@ -44,11 +46,12 @@ class ActionModule(InventoryCheck):
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
             more, risks = host_checks.of_citus(claims, observed, nodes)
             more += [text for node in nodes for text in self._wrong(node)]
-            whys = map(self._certificate_due, claims)
-            more += certificates.moved_in_part("citus_ca_dir", [*whys], sorted(self.left_out() & {*claims}))
+            whys = {name: self._certificate_due(name) for name in claims}
+            more += certificates.moved_in_part("citus_ca_dir", [*whys.values()], sorted(self.left_out() & {*claims}))
+            no_ca, new_ca = certificates.check_presence(nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA)
             if not boolean(self._task.args.get("upgrading", False)):
                 more += [text for node in nodes for text in self._version(node, options)]
-            errors, warnings = [*errors, *more], [*warnings, *risks]
+            errors, warnings = [*errors, *more, *no_ca], [*warnings, *risks, *new_ca]
         return errors, warnings, lambda: {**self._cluster(nodes, options, target, claims), "lost": lost}
 
     def _check_data(self, endpoints):
@@ -105,9 +108,9 @@ class ActionModule(InventoryCheck):
             )
 
     def _certificate_due(self, name):
-        """Return why a host has reported that it is due a certificate, '' where it has not."""
-        reported = self.vars["hostvars"].raw_get(name).get(self._register()) or {}
-        return (reported.get("node") or {}).get("tls", {}).get("why", "")
+        """Return why a host needs a certificate: "" if it needs none, None if the host was not observed."""
+        report = self.find_report(name, self._register())
+        return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
     def _facts(self, node):
         return host_checks.facts_of(self.vars["hostvars"], node.name, self._register(), "node")

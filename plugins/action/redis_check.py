@@ -76,7 +76,8 @@ class ActionModule(InventoryCheck):
             errors += stopped_members.find_refusals(staying["deployments"], self._observed())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
             in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
-            errors, warnings = [*errors, *wrong, *in_part], [*warnings, *risks, *steps]
+            lost, new = self._check_authorities(servers, staying["deployments"])
+            errors, warnings = [*errors, *wrong, *in_part, *lost], [*warnings, *risks, *steps, *new]
             errors += rollout.find_obstacles(
                 staying["instances"], staying["deployments"], self._observed(), self.left_out()
             )
@@ -114,14 +115,14 @@ class ActionModule(InventoryCheck):
         applies = health.applies_changes(self.vars, ("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
-        found["unreachable"] = [name for name in observed if not self._was_reached(name)]
+        found["unreachable"] = [name for name in observed if not self.find_report(name, self._register())]
         return {**found, "hosts": hosts, "verify": select_verifiers(deployments, observed, found, applies)}
 
-    def _was_reached(self, name):
-        """Whether the host has responded in this run, possibly in an earlier play of site.yml."""
-        variables = self.vars["hostvars"].raw_get(name)
-        results = [variables.get(register) for register in (self._register(), "__observed")]
-        return any(result and not result.get("unreachable") for result in results)
+    def _check_authorities(self, servers, deployments):
+        reports = {each.name: self.find_report(each.name, self._register()) for each in servers}
+        directories = {each.name: each.authority for each in servers}
+        reached = {name: report for name, report in reports.items() if report}
+        return redis_certificates.check_presence(deployments, directories, reached)
 
     def _applications(self):
         """Return {host: what it says of the deployment that it uses}."""

@@ -106,7 +106,6 @@ class FilterModule:
             "redis_link_password": users.link_password,
             "redis_link_users": users.of_links,
             "redis_certificate": certificates.of_server,
-            "redis_certificates_without_authority": certificates.without_authority,
             "redis_tls_files": certificates.shared,
             "redis_former_users": users.former,
             "redis_opened_by_tls": advisories.opened_by_tls,

@@ -203,7 +203,8 @@ def _shared(nodes, options):
     for name in SHARED:
         values: dict = {}
         for node in nodes:
-            value = node.get(name, options)
+            # The default CA directory depends on the inventory source of the host.
+            value = (name == "citus_ca_dir" and node.authority) or node.get(name, options)
             # one that is missing is told where it is missing
             if value is not None and name not in node.broken:
                 values.setdefault(str(value), []).append(node.name)
@@ -261,7 +262,8 @@ def _risks(nodes):
             yield text + "what takes a machine takes its backups along", []
     for folder in {node.authority for node in nodes}:
         unused = issued.unused(folder, [node.name for node in nodes], "citus")
-        yield from ((text, []) for text in [*certificates.risks(folder, "citus_ca_dir"), *unused])
+        risks = certificates.risks(folder, "citus_ca_dir", is_default="citus_ca_dir" not in nodes[0].values)
+        yield from ((text, []) for text in [*risks, *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
         yield (
             "[CITUS_CLIENTS_EMPTY] citus_clients: is empty, so no application reaches the database; "

@@ -3,6 +3,8 @@
 import re
 import typing
 
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
+
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")
 
@@ -11,8 +13,8 @@ def read(check, name):
     """Return the Node of an inventory host; `check` is the common.check.InventoryCheck that needs it."""
     coordinates = name in check.vars["groups"].get("citus_coordinator", [])
     own = check.read(name, "citus", PREFIXES, LAYERS)
-    beside = f"{check.vars['hostvars'].raw_get(name).get('inventory_dir')}/pki/citus"
-    authority = str(own["values"].get("citus_ca_dir") or beside)
+    default = default_ca_dir(check.vars["hostvars"].raw_get(name).get("inventory_dir"), "citus")
+    authority = str(own["values"].get("citus_ca_dir") or default)
     return Node(name, coordinates, check.machine(name), **own, authority=authority)
 
 

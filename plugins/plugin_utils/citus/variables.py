@@ -16,7 +16,7 @@ PATTERNS = (
     ("citus_role", NAME, "small letters, digits and underscores"),
     ("citus_address", r"[A-Za-z0-9._:-]+", "an address or a host name"),
     ("citus_data_dir", r"/[^\n]*", "a path from the root"),
-    ("citus_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/pki"'),
+    ("citus_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/.ca"'),
 )
 RANGES = (
     ("citus_port", 1, 65535),

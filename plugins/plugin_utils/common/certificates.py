@@ -6,13 +6,56 @@ servers move from one to another.
 
 import ipaddress
 import pathlib
+import shlex
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST, OTHER_CA
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 
 # So long before a CA ends, runs tell of it.
 DAYS_BEFORE = 90
+# Ansible parses every file in an inventory directory, except for names that start with a dot.
+DEFAULT_PARENT, PREVIOUS_PARENT = ".cistern-pki", "pki"
+VAULT_HEADER = b"$ANSIBLE_VAULT"
+
+
+def default_ca_dir(inventory_dir, *names):
+    """Return the default CA directory for the names ("citus") or ("redis", deployment).
+
+    The previous default remains in use while it contains files, so that an upgrade does not create a second CA.
+    """
+    previous, current = (
+        pathlib.Path(str(inventory_dir), parent, *map(str, names)) for parent in (PREVIOUS_PARENT, DEFAULT_PARENT)
+    )
+    return str(previous if any(previous.glob("*")) else current)
+
+
+def check_presence(folder, variable, reports, host_copy):
+    """Return (errors, warnings) about a CA that is lost, or that the run would create.
+
+    `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
+    that was not observed. `host_copy` is the path of ca.crt on the hosts.
+    """
+    holders = ", ".join(dict.fromkeys(host for host, why in reports if why in (LOST, LEFT)))
+    unchecked = ", ".join(dict.fromkeys(host for host, why in reports if why is None))
+    if holders:
+        return [
+            f"[TLS_CA_LOST] {variable}: {folder} does not contain the CA that signed the certificates of {holders}. "
+            f"A different CA would lock out clients and peers. Restore the directory. If the key is lost, copy "
+            f"{host_copy} from a host into it and replace the CA (docs/certificate-authority.md)"
+        ], []
+    if pathlib.Path(folder, "ca.crt").is_file() or all(why is None for _host, why in reports):
+        return [], []
+    if unchecked:
+        return [
+            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {folder} contains no CA, and this run did not check {unchecked} for "
+            "existing certificates. Restore the directory, or run once on all hosts, without --limit or serial, to "
+            "create the CA"
+        ], []
+    return [], [
+        f"[TLS_CA_NEW] {variable}: provisioning creates a new CA in {folder}. Back up this directory: later runs need "
+        "it, and git ignores ca.key. A temporary checkout (CI, AWX) loses the CA; see docs/certificate-authority.md"
+    ]
 
 
 def alternative_name(address):
@@ -68,8 +111,10 @@ def problems(folder, variable, passphrase=""):
             yield with_prefix(f"{variable}: {key}", text)
 
 
-def risks(folder, variable):
-    """Yield that a CA ends soon, and with it all that it has signed; and that some clients do not take it."""
+def risks(folder, variable, is_default=False):
+    """Yield warnings about a CA that expires soon, that some clients reject, or that is at the previous default."""
+    if is_default:
+        yield from _warn_of_previous_default(pathlib.Path(folder), variable)
     path = pathlib.Path(folder, "ca.crt")
     authority = _first_of(text_of(path)) if path.exists() and is_whole(path) else None
     ends = authority and _seconds(authority["notAfter"])
@@ -84,6 +129,19 @@ def risks(folder, variable):
             f"[TLS_CA_NO_KEY_USAGE] {variable}: {path} {why}; move to another CA, which has keyUsage: keyCertSign, "
             "cRLSign"
         )
+
+
+def _warn_of_previous_default(folder, variable):
+    depth = 2 if variable == "citus_ca_dir" else 3
+    if folder.parts[-depth:][:1] != (PREVIOUS_PARENT,):
+        return
+    target = folder.parents[depth - 1].joinpath(DEFAULT_PARENT, *folder.parts[1 - depth :])
+    old, new = shlex.quote(str(folder)), shlex.quote(str(target))
+    yield (
+        f"[TLS_CA_DIR_DEPRECATED] {variable}: the CA is at the previous default location, where Ansible may parse it "
+        f"as inventory and git may track its key. Move it: mkdir -p {new} && rmdir {new} && mv {old} {new} && "
+        f"echo '*.key' >> {new}/.gitignore"
+    )
 
 
 def moved_in_part(variable, whys, left_out):
@@ -199,6 +257,9 @@ def _wrong_key(certificate, key, passphrase, variable):
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
             return "[TLS_CA_KEY_MISMATCH] is not the key of ca.crt beside it; put the two there that belong together"
+        if key.read_bytes().startswith(VAULT_HEADER):
+            # The signing task decrypts the key and compares it with the certificate.
+            return ""
         if b"ENCRYPTED" not in key.read_bytes():
             return (
                 "[TLS_CA_KEY_UNREADABLE] is damaged, or no key in PEM; put that file there again, "

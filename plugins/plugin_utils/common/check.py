@@ -27,6 +27,12 @@ class InventoryCheck(ActionBase):
         """Return what tells the machine of a host from another."""
         return hostvars.machine(self.vars, name)
 
+    def find_report(self, name, register):
+        """Return a host's observation, possibly from an earlier play of site.yml, or None if it was not reached."""
+        variables = self.vars["hostvars"].raw_get(name)
+        results = (variables.get(each) for each in (register, "__observed"))
+        return next((result for result in results if result and not result.get("unreachable")), None)
+
     def left_out(self):
         """Return the hosts that --limit keeps out of this play; site.yml goes on without some that it has observed."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}

@@ -12,8 +12,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 
 FOLDER = "issued"
-# A key may be encrypted; the host gets it in clear.
-VAULT = "$ANSIBLE_VAULT"
 
 
 def certificate(folder, host):
@@ -86,7 +84,7 @@ def _wrong(authorities, pair, address, role, is_shown):
         own, *between = x509.load_pem_x509_certificates(path.read_bytes())
         trusted = x509.load_pem_x509_certificates(authorities.read_bytes())
         key_text = key_path.read_bytes()
-        encrypted = key_text.startswith(VAULT.encode())
+        encrypted = key_text.startswith(certificates.VAULT_HEADER)
         key = None if encrypted else serialization.load_pem_private_key(key_text, None)
     except (ValueError, TypeError):
         own = None

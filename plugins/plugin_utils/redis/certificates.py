@@ -1,6 +1,5 @@
 """What a server that speaks TLS has on its machine: its certificate, and whom it and the programs beside it trust."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import certificate_names, label_of
@@ -58,8 +57,10 @@ def risks(hosts):
                 f"[TLS_CLIENT_AUTH_INACTIVE] {label_of(host, 'redis_tls_clients')}: {why}, or leave this out",
                 [host.name],
             )
+    explicit = {host.authority for host in hosts if "redis_ca_dir" in host.values}
     for folder, names in by_folder.items():
-        for text in [*certificates.risks(folder, "redis_ca_dir"), *issued.unused(folder, names, "redis")]:
+        of_authority = certificates.risks(folder, "redis_ca_dir", is_default=folder not in explicit)
+        for text in [*of_authority, *issued.unused(folder, names, "redis")]:
             yield False, text, names
 
 
@@ -110,12 +111,27 @@ def shared(deployment, authority, at_start=False):
     return [{**found[0], "unit": True}, *found[1:]] if at_start else found
 
 
-def without_authority(hosts, hostvars):
-    """Return the hosts with a certificate whose CA is not on the controller, by the register __redis_observed.
+def check_presence(declared, directories, observed):
+    """Return (errors, warnings) about CAs that are lost, or that the run would create.
 
-    It has none there, or others alone.
+    `directories` is {instance: its CA directory}. `observed` is {host: its report}, for the hosts that were reached.
     """
-    return [name for name in hosts if {LEFT, LOST} & {*_whys(hostvars[name].get("__redis_observed") or {})}]
+    reports: dict = {}
+    host_copies = {}
+    for deployment in (each for each in declared.values() if each["tls"] != "off"):
+        nodes = [node["host"] for node in deployment["nodes"]]
+        servers = [(host, "instance", directories[host]) for host in nodes]
+        servers += [(each["host"], "sentinel", directories[nodes[0]]) for each in deployment["sentinels"]]
+        for host, part, directory in servers:
+            why = (observed[host].get(part) or {}).get("certificate", "") if host in observed else None
+            reports.setdefault(directory, []).append((host, why))
+            host_copies[directory] = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
+    errors, warnings = [], []
+    for directory, host_copy in host_copies.items():
+        refusals, risks = certificates.check_presence(directory, "redis_ca_dir", reports[directory], host_copy)
+        errors += refusals
+        warnings += risks
+    return errors, warnings
 
 
 def _whys(observed):

@@ -70,6 +70,9 @@ def check(instances, sentinel_hosts, deployments, options):
 def _differing(members, options):
     for variable in SHARED:
         values = {str(each.get(variable, options)) for each in members if variable not in each.broken}
+        if variable == "redis_ca_dir" and len(values) == 1:
+            # The default depends on the inventory source of the host.
+            values = {each.authority for each in members if each.tls() != redis_tls.OFF}
         if len(values) > 1:
             yield DIFFERS.format(variable)
 

@@ -4,6 +4,7 @@ import typing
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.text import size_in_bytes
@@ -25,9 +26,8 @@ def read(check, name, facts=None, observed=None):
     firewall = check.read(name, "firewall", ("firewall_enabled",), ())["values"]
     families = check.read(name, "cache", ("cache_families",), ())["values"]
     own = check.read(name, "redis", ("redis_",), LAYERS)
-    beside = (
-        f"{check.vars['hostvars'].raw_get(name).get('inventory_dir')}/pki/redis/{own['values'].get('redis_deployment')}"
-    )
+    inventory_dir = check.vars["hostvars"].raw_get(name).get("inventory_dir")
+    default = default_ca_dir(inventory_dir, "redis", own["values"].get("redis_deployment"))
     return Instance(
         name=name,
         machine=check.machine(name),
@@ -40,7 +40,7 @@ def read(check, name, facts=None, observed=None):
         sentinel=sentinel if "watches" in sentinel else {},
         cached=families.get("cache_families", {}) is not None,
         guarded=boolean(firewall.get("firewall_enabled"), strict=False),
-        authority=str(own["values"].get("redis_ca_dir") or beside),
+        authority=str(own["values"].get("redis_ca_dir") or default),
         shows=None if "demands" not in instance else instance["demands"] or not instance["client_certificate"],
         demands=instance.get("demands", False),
     )

@@ -61,7 +61,7 @@ def _formats(instance, options):
         ),
         ("redis_version", rf"({VERSION})?", 'a version such as "7.0" or "7.0.15", in quotes'),
         # modules take another one for the same folder than the check does
-        ("redis_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/pki"'),
+        ("redis_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/.ca"'),
     ):
         value = instance.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):

@@ -8,12 +8,21 @@
     state: directory
     mode: '0700'
 
+- name: Certificates | Keep private keys out of git
+  ansible.builtin.lineinfile:
+    path: "{{ certificates_authority.dir }}/.gitignore"
+    line: '*.key'
+    create: true
+    mode: '0644'
+
 - name: Certificates | Make the key of the CA
   community.crypto.openssl_privatekey:
     path: "{{ certificates_authority.dir }}/ca.key"
     type: ECC
     curve: secp256r1
     passphrase: "{{ certificates_authority.passphrase or omit }}"
+    # A key without ca.crt may be the only copy of the operator's own CA key.
+    regenerate: never
     mode: '0600'
 
 - name: Certificates | Describe the CA

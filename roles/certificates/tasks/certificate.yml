@@ -73,7 +73,8 @@
     csr_content: "{{ __certificates_request.csr }}"
     provider: ownca
     ownca_path: "{{ certificates_authority.dir }}/ca.crt"
-    ownca_privatekey_path: "{{ certificates_authority.dir }}/ca.key"
+    # The lookup decrypts a vault-encrypted key.
+    ownca_privatekey_content: "{{ lookup('ansible.builtin.file', certificates_authority.dir ~ '/ca.key') }}"
     ownca_privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
     # the clock of the host may be behind
     ownca_not_before: -1d

@@ -216,8 +216,9 @@ argument_specs:
             your own there before the first run to use it. Other certificates in C(trusted/) are trusted too, and C(issued/) has
             those of nodes that somebody else has issued.
           - Keep it where all who run this inventory reach it, and nobody else.
+          - A CA at the previous default, C(pki/citus), remains in use.
         type: path
-        default: pki/citus below the folder of the inventory
+        default: .cistern-pki/citus below the folder of the inventory
       citus_ca_passphrase:
         description: Passphrase of C(ca.key). Empty is none.
         type: str

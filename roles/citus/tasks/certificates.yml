@@ -2,16 +2,6 @@
 # Where a certificate is due. First all nodes trust the CA, then the first of them shows a certificate of it. The key is made
 # on the node and stays there, unless somebody else has issued both; configure.yml puts it in place together with its certificate.
 
-- name: Certificates | Refuse another CA while nodes have certificates of one that nobody would trust any more
-  ansible.builtin.assert:
-    that: not __citus_ca_is_lost
-    fail_msg: >-
-      [TLS_CA_LOST]
-      citus_ca_dir: {{ citus_ca_dir }} on the controller lacks the CA of which nodes have certificates. Bring its folder back, or the
-      ca.crt that they have in {{ __citus_tls_folder }}, and move to another CA as docs/citus.md says. Nothing was changed.
-    quiet: true
-  run_once: true
-
 - name: Certificates | Make the CA of the nodes
   ansible.builtin.include_role:
     name: certificates

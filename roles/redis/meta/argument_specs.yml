@@ -214,8 +214,9 @@ argument_specs:
             that somebody else has issued.
           - Keep it where all who run this inventory reach it, and nobody else. Who has a certificate of this CA can be taken for a
             server of the deployment.
+          - A CA at the previous default, C(pki/redis/<deployment>), remains in use.
         type: path
-        default: pki/redis/ and redis_deployment below the folder of the inventory
+        default: .cistern-pki/redis/ and redis_deployment below the folder of the inventory
       redis_ca_passphrase:
         description: Passphrase of C(ca.key). Empty is none.
         type: str

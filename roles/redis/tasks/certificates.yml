@@ -3,15 +3,6 @@
 # (__redis_issued). Or where the machine trusts others than it should, and nothing answers.
 # The module that converges it puts the certificate in place.
 
-- name: Certificates | Refuse another CA while there are certificates of one that nobody would trust any more
-  ansible.builtin.assert:
-    that: __redis_without_authority == []
-    fail_msg: >-
-      [TLS_CA_LOST] redis_ca_dir: {{ __redis_issued.authority.dir }} on the controller lacks the CA of {{ __redis_without_authority | join(' and ') }}, where
-      nobody would get in any more. Bring its folder back, or the ca.crt that hosts have in
-      /etc/ssl/cistern-redis/{{ __redis_issued.of[0].name }}, and move to another CA as docs/redis-tls.md says. Nothing was changed.
-    quiet: true
-
 - name: Certificates | Make the CA of the deployment
   ansible.builtin.include_role:
     name: certificates

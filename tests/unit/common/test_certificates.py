@@ -71,8 +71,7 @@ def test_a_key_that_stayed_when_its_certificate_went_is_named(folder, passphrase
     assert [*certificates.problems(folder, "citus_ca_dir")] == []
 
 
-# The signing module cannot read a vault-encrypted key.
-@pytest.mark.parametrize("text", ["no key", "", "$ANSIBLE_VAULT;1.1;AES256\n6161\n"])
+@pytest.mark.parametrize("text", ["no key", ""])
 def test_rejects_unreadable_ca_key(folder, text):
     (folder / "ca.key").write_text(text)
     [error] = certificates.problems(folder, "citus_ca_dir")

@@ -33,7 +33,9 @@ __app_env_policy:
   group: "{{ __app_env_file.group }}"
   mode: '0640'
 # the CAs of the database's nodes, where the application verifies them
-__app_env_citus_ca_dir: "{{ hostvars[__app_env_cluster.coordinator.host].citus_ca_dir | default(inventory_dir ~ '/pki/citus') }}"
+__app_env_citus_ca_dir: >-
+  {{ hostvars[__app_env_cluster.coordinator.host].citus_ca_dir
+     | default(hostvars[__app_env_cluster.coordinator.host].inventory_dir | cistern.core.default_ca_dir('citus')) }}
 __app_env_ca:
   content: "{{ (__app_env_citus_ca_dir ~ '/ca.crt') | cistern.core.text_of ~ (__app_env_citus_ca_dir | cistern.core.trusted_authorities) }}"
   path: "{{ __app_env_file.ca }}"
@@ -44,7 +46,8 @@ __app_env_ca:
 __app_env_trust: "{{ __app_env_file['values'].REDIS_TLS_CA | default('') }}"
 __app_env_redis: "{{ __app_env_deployments[__app_env_trust | dirname | basename] }}"
 __app_env_redis_ca_dir: >-
-  {{ hostvars[__app_env_redis.nodes[0].host].redis_ca_dir | default(inventory_dir ~ '/pki/redis/' ~ __app_env_redis.name) }}
+  {{ hostvars[__app_env_redis.nodes[0].host].redis_ca_dir
+     | default(hostvars[__app_env_redis.nodes[0].host].inventory_dir | cistern.core.default_ca_dir('redis', __app_env_redis.name)) }}
 # CAs that are not on the controller
 __app_env_lacks: >-
   {{ (([__app_env_redis_ca_dir ~ '/ca.crt'] if __app_env_trust else []) + ([__app_env_citus_ca_dir ~ '/ca.crt'] if __app_env_file.ca else []))

@@ -22,10 +22,6 @@ __citus_tls:
   certificate_content: >-
     {{ __citus_issued or (__certificates_signed.certificate | default('')
                           if __certificates_signed is defined and __citus_observed is defined and __citus_due else '') }}
-# hosts that get a certificate in this run; one that is lost is not made anew while nodes have certificates of it
+# hosts that get a certificate in this run
 __citus_due: "{{ __citus_reported.tls.why != '' }}"
-__citus_whys: "{{ ansible_play_hosts_all | cistern.core.citus_certificates_due(hostvars) }}"
-__citus_any_due: "{{ __citus_whys != [] }}"
-__citus_ca_is_lost: >-
-  {{ __citus_ca == '' and __citus_whys | reject('contains', '[TLS_CERT_MISSING]') | list != []
-     or __citus_whys | select('contains', '[TLS_CERT_UNTRUSTED]') | list != [] }}
+__citus_any_due: "{{ ansible_play_hosts_all | cistern.core.citus_certificates_due(hostvars) != [] }}"

@@ -23,7 +23,9 @@ __redis_sentinel_tls_settings: >-
 # -- a host of redis_sentinel has none of the variables of a deployment
 __redis_sentinel_first: "{{ hostvars[__redis_sentinel_with_tls[0].nodes[0].host] }}"
 __redis_sentinel_authority:
-  dir: "{{ __redis_sentinel_first.redis_ca_dir | default(inventory_dir ~ '/pki/redis/' ~ __redis_sentinel_with_tls[0].name) }}"
+  dir: >-
+    {{ __redis_sentinel_first.redis_ca_dir
+       | default(__redis_sentinel_first.inventory_dir | cistern.core.default_ca_dir('redis', __redis_sentinel_with_tls[0].name)) }}
   passphrase: "{{ __redis_sentinel_first.redis_ca_passphrase | default('') }}"
   host: "{{ inventory_hostname }}"
   name: "CA of the Redis deployment {{ __redis_sentinel_with_tls[0].name }}"

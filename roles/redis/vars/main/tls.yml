@@ -42,11 +42,6 @@ __redis_tls_files: >-
      else [dict(__redis_tls_endpoints, absent=true)] }}
 __redis_tls_endpoints: {path: "/etc/ssl/cistern-redis/{{ redis_deployment }}/endpoints", owner: root, group: root, mode: '0644'}
 
-# hosts that have certificates of a CA that is not on the controller, among those that get one together
-__redis_without_authority: >-
-  {{ (__redis_issued.of | map(attribute='nodes') | flatten + __redis_issued.of | map(attribute='sentinels') | flatten)
-     | map(attribute='host') | unique | select('in', ansible_play_hosts_all)
-     | cistern.core.redis_certificates_without_authority(hostvars) }}
 # what the programs of the machine show to the server, where it asks for a certificate; instances of a deployment there share it
 __redis_client_why: >-
   {{ (__redis_observed.instance | default({})).client_certificate | default('') if __redis_speaks_tls and __redis_machine.is_first else '' }}

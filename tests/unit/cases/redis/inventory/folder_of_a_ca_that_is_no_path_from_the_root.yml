@@ -4,6 +4,6 @@ hosts:
   c: {says: {redis_ca_dir: ''}}
   d: {says: {redis_ca_dir: /srv/pki}}
 errors:
-  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', pki/cache, '[a]']
-  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', "'~/pki'", '[b]']
-  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/pki"', "''", '[c]']
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/.ca"', pki/cache, '[a]']
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/.ca"', "'~/pki'", '[b]']
+  - [VAR_INVALID_FORMAT, redis_ca_dir, '"{{ inventory_dir }}/.ca"', "''", '[c]']
