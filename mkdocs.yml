@@ -55,6 +55,7 @@ nav:
       - redis-deployments.md
       - redis-cluster.md
       - redis-tls.md
+      - certificate-authority.md
       - redis-backup.md
       - reliability.md
       - performance.md

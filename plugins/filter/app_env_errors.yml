@@ -38,7 +38,7 @@ EXAMPLES: |
     vars:
       said:
         app1: {app_env_path: srv/.env, app_env: {LOG_LEVEL: info}}
-        cache1: {redis_password: sixteen.letters.}
+        cache1: {redis_password: example}
       deployments:
         cache:
           mode: replication

@@ -39,7 +39,7 @@ EXAMPLES: |
     vars:
       said:
         app1: {app_env_path: /srv/app/.env, app_env: {LOG_LEVEL: info}}
-        cache1: {redis_password: sixteen.letters.}
+        cache1: {redis_password: example}
       deployments:
         cache:
           mode: replication
@@ -60,7 +60,7 @@ RETURN:
       group: root
       values:
         REDIS_URL: redis://192.0.2.11:6379/0
-        REDIS_PASSWORD: sixteen.letters.
+        REDIS_PASSWORD: example
         REDIS_REPLICAS: 192.0.2.12:6379
         CACHE_ENABLED: true
         LOG_LEVEL: info

@@ -20,7 +20,7 @@ EXAMPLES: |
     ansible.builtin.debug:
       msg: "{{ backup | cistern.core.citus_backup_settings(node) }}"
     vars:
-      backup: {repository: {type: posix, path: /srv/backup}, password: open-sesame-open, keep: {full: 4}}
+      backup: {repository: {type: posix, path: /srv/backup}, password: example, keep: {full: 4}}
       node:
         {stanza: db1, data_dir: /srv/data, port: 5432, socket_dir: /run/postgresql, lock_dir: /run/lock/db1, ssh_key: '', known_hosts: ''}
 RETURN:
@@ -32,7 +32,7 @@ RETURN:
       lock-path=/run/lock/db1
       log-level-file=off
       repo1-bundle=y
-      repo1-cipher-pass=open-sesame-open
+      repo1-cipher-pass=example
       repo1-cipher-type=aes-256-cbc
       repo1-path=/srv/backup
       repo1-retention-full=4

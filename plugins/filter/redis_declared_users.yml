@@ -24,7 +24,7 @@ EXAMPLES: |
       msg: "{{ redis_users | cistern.core.redis_declared_users }}"
     vars:
       redis_users:
-        - {name: cart, rules: '~cart:* +@read', password: open-sesame-open-sesame}
+        - {name: cart, rules: '~cart:* +@read', password: example}
 RETURN:
   _value:
     description: Each with C(name), C(rules) and C(digests), the SHA-256 of its passwords.

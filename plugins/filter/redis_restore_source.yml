@@ -13,7 +13,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Show the repository
     ansible.builtin.debug:
-      msg: "{{ {'repository': '/srv/backup', 'password': 'open-sesame-open'} | cistern.core.redis_restore_source }}"
+      msg: "{{ {'repository': '/srv/backup', 'password': 'example'} | cistern.core.redis_restore_source }}"
 RETURN:
   _value:
     description: What a request of M(cistern.core.redis_restore) has as C(source).
@@ -22,5 +22,5 @@ RETURN:
       repository: /srv/backup
       environment: {}
       known_hosts: ''
-      repository.password: "open-sesame-open\n"
+      repository.password: "example\n"
       ssh.key: ''

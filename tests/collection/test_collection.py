@@ -80,6 +80,8 @@ def tarball(tmp_path_factory):
 def installed(tmp_path_factory, tarball):
     place = Place(tmp_path_factory.mktemp("installed"), tarball)
     shutil.copytree(ROOT / "inventories/dev", place.work / "inventory")
+    for path in place.work.glob("inventory/group_vars/*/*.yml"):
+        path.write_text(path.read_text("utf-8").replace("development-password-only", "not-published-anywhere"), "utf-8")
     return place
 
 

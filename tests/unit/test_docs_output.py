@@ -90,7 +90,7 @@ redis_config:
 CITUS_WITH_ANOTHER_POSTGRESQL = """---
 postgresql_version: "14"
 citus_version: "13.2"
-citus_password: development-password-only
+citus_password: not-published-anywhere
 citus_clients: [192.0.2.0/24]
 """
 

@@ -11,6 +11,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
 PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
+OWN_PASSWORDS = json.dumps({"redis_password": "not-published-anywhere", "citus_password": "not-published-anywhere"})
 
 
 @pytest.fixture
@@ -21,13 +22,14 @@ def play(tmp_path):
     ssh.write_text(f"#!/bin/sh\ntouch {mark}\nexit 255\n", encoding="utf-8")
     ssh.chmod(0o755)
 
-    def run(environment, *words):
+    def run(environment, *words, keeps_passwords=False):
         command = [
             Path(sys.executable).with_name("ansible-playbook"),
             "-i",
             f"inventories/{environment}",
             "--vault-password-file",
             password,
+            *([] if keeps_passwords or environment == "lab" else ["-e", OWN_PASSWORDS]),
             *words,
         ]
         done = subprocess.run(
@@ -64,6 +66,14 @@ def test_inventory_passes_the_check(play, environment, playbook):
     assert done.returncode == 0, done.stdout + done.stderr
     assert "ok=1" in done.stdout and "WARNING" not in done.stdout + done.stderr
     assert not done.contacted
+
+
+@pytest.mark.parametrize("environment", ["dev", "production", "staging"])
+@pytest.mark.parametrize("role", ["redis", "citus"])
+def test_rejects_example_passwords_before_a_host_is_contacted(play, environment, role):
+    done = play(environment, f"playbooks/{role}.yml", keeps_passwords=True)
+    assert done.returncode != 0 and not done.contacted
+    assert f"[VAR_PASSWORD_PUBLISHED] {role}_password" in done.stdout
 
 
 WRONG = {

@@ -13,6 +13,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
 SHORTEST_PASSWORD = 16
+# The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.
+PUBLISHED_PASSWORDS = ("replace-this-example", "development-password-only")
 # What Python has for each type of an argument specification.
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
 # -e NAME=VALUE and an inventory in INI make texts of all that they do not know; a number or a boolean is told from one.
@@ -47,6 +49,12 @@ def problems(host, options, home):
             problem = wrong(host.values[name], option, _is_secret(name))
             if problem:
                 yield with_context(label_of(host, name), problem)
+            elif _is_secret(name) and _has_published_password(name, host.values[name]):
+                yield (
+                    f"[VAR_PASSWORD_PUBLISHED] {label_of(host, name)}: contains a public password from Cistern's "
+                    "examples. Replace it, for example with the output of `openssl rand -hex 16`. If it is already "
+                    "deployed, see docs/troubleshooting.md#an-example-password-is-deployed"
+                )
         elif option.get("required") and name not in host.broken:
             yield f"[VAR_MISSING] {name}: is missing; write it into {home}"
 
@@ -70,6 +78,17 @@ def usable(values, options):
 def _is_secret(name):
     """Whether a variable may contain a secret, so that errors must omit its value."""
     return name.endswith(secrets.VARIABLES)
+
+
+def _has_published_password(name, value):
+    """Whether a value contains an example password, except where that is needed to migrate away from it."""
+    if str(name).endswith(("former_password", "_restore_backup")):
+        return False
+    if isinstance(value, dict):
+        return any(_has_published_password(key, each) for key, each in value.items())
+    if isinstance(value, list):
+        return any(_has_published_password(name, each) for each in value)
+    return isinstance(value, str) and any(published in value for published in PUBLISHED_PASSWORDS)
 
 
 def password(host, name):

@@ -185,3 +185,28 @@ def test_errors_omit_the_values_of_secret_variables(value, option):
     [error] = variables.problems(host(redis_password=value), options, home="group_vars/all")
     _values, broken = variables.usable({"redis_password": value}, options)
     assert "hunter2" not in f"{error} {broken}"
+
+
+EXAMPLE = "replace-this-example-of-production"
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "is_refused"),
+    [
+        ("redis_sentinel_password", EXAMPLE, True),
+        ("citus_ca_passphrase", "development-password-only", True),
+        ("cache_warm_password", f"{EXAMPLE}-2", True),
+        ("redis_backup", {"password": EXAMPLE}, True),
+        ("citus_backup", {"password": EXAMPLE}, True),
+        ("redis_users", [{"name": "chat", "password": EXAMPLE}], True),
+        ("monitoring_receivers", [{"email_configs": [{"auth_password": EXAMPLE}]}], True),
+        # Needed to migrate away from an example password.
+        ("redis_users", [{"name": "chat", "password": "not-published-anywhere", "former_password": EXAMPLE}], False),
+        ("redis_restore_backup", {"password": EXAMPLE}, False),
+        ("citus_restore_backup", {"password": EXAMPLE}, False),
+    ],
+)
+def test_rejects_published_passwords(name, value, is_refused):
+    found = [*variables.problems(host(**{name: value}), {name: {"type": type(value).__name__}}, "group_vars")]
+    assert found == [Message("VAR_PASSWORD_PUBLISHED", name)] * is_refused
+    assert EXAMPLE not in str(found)

@@ -1,4 +1,4 @@
 ---
-# A password that only guards test data may stand here; staging and production keep theirs in a vault.
+# Replace this password: runs refuse it. Staging and production keep their passwords in a vault.
 citus_password: development-password-only
 citus_clients: [192.0.2.0/24]
