@@ -5,5 +5,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 
 class FilterModule:
     def filters(self):
-        found = (certificates.alternative_name, certificates.default_ca_dir, certificates.text_of, certificates.trusted_authorities)
+        found = (
+            certificates.alternative_name,
+            certificates.default_ca_dir,
+            certificates.text_of,
+            certificates.trusted_authorities,
+        )
         return {"issued_certificate": issued.certificate, **{each.__name__: each for each in found}}
