@@ -33,4 +33,4 @@ RETURN:
     sample:
       - name: cart
         rules: '~cart:* +@read'
-        digests: [402ea51cd0fd3ab5140c27f5bdc85e0d2236a65cb62d7d2040fc8b61f124e0dd]
+        digests: [50d858e0985ecc7f60418aaf0cc5ab587f42c2570a884095a9e8ccacd0f6545c]
