@@ -1,5 +1,5 @@
 # Three machines each run a cache instance, a sessions instance and one Sentinel that monitors both deployments.
-# redis4 runs the application and joins the cache through joined.yml. `store` holds the backups.
+# redis4 runs the application and joins the cache through joined.yml.
 all:
   vars:
     lab_network: sentinel
@@ -23,10 +23,9 @@ all:
             redis_deployment: cache
             redis_mode: sentinel
             redis_backup:
-              repository: sftp:ops@10.213.5.15:/home/ops/backups
+              # Each machine has its own repository. A replica takes the backup, so a restore must transfer it.
+              repository: /srv/backup
               password: 'throw-away#4\of$the{repository}'
-              ssh_key: "{{ lookup('ansible.builtin.file', __lab_state ~ '/id_ed25519') }}"
-              known_hosts: "{{ lookup('ansible.builtin.file', __lab_state ~ '/known_hosts') }}"
               # A scheduled backup would interfere with the tests.
               schedule: yearly
               verify: yearly
@@ -65,4 +64,4 @@ all:
       hosts:
         redis4: {ansible_host: 10.213.5.14}
         # Not a Redis client, so the firewall must block it.
-        store: {ansible_host: 10.213.5.15}
+        outsider: {ansible_host: 10.213.5.15}
