@@ -76,6 +76,7 @@ nav:
       - alerts.md
       - Each alert: [alerts/*]
   - When something is wrong:
+      - data-safety.md
       - doctor.md
       - locking.md
       - troubleshooting.md
