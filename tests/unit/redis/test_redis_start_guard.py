@@ -4,6 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.decision import Peer, Situation, decide
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.peers import Peers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_refusals
 from messages import codes_in
 
@@ -87,3 +88,16 @@ def test_override_applies_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "OVERRIDE_LIFETIME_SECONDS", -1)
     (tmp_path / "unit.override").touch()
     assert state.take_request("unit") is None
+
+
+@pytest.mark.parametrize("port", ["6379@16379", "0@16379,,tls-port=6379,shard-id=s"], ids=["7.0", "7.2 with TLS"])
+def test_cluster_primary_waits_for_the_replica_in_nodes_conf(tmp_path, monkeypatch, port):
+    (tmp_path / "nodes.conf").write_text(
+        f"a 127.0.0.1:{port} myself,master - 0 0 1 connected 0-99\n"
+        f"b 127.0.0.2:{port} slave a 0 0 1 connected\n"
+        f"c 127.0.0.3:{port} master - 0 0 2 connected 100-16383\n"
+    )
+    members = {name: [f"127.0.0.{number} 6379"] for number, name in enumerate("abc", 1)}
+    peers = Peers("a", members, {"cluster-enabled": "yes", "dir": str(tmp_path), "replicaof": None})
+    monkeypatch.setattr(peers, "_query", lambda _host: None)
+    assert peers.observe() == ([], ["b"])

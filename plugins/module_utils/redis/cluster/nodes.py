@@ -33,6 +33,9 @@ def parsed(lines: list[str]) -> tuple[dict[str, Known], str, list[OpenSlot]]:
     for line in lines:
         name, where, flags, of, _ping, _pong, epoch, link, *slots = line.split()
         address, _sep, port = where.split("@")[0].rpartition(":")
+        # From Redis 7.2, nodes.conf has the plain port here, which is 0 if the node accepts only TLS (redis PR 12233).
+        if port == "0" and (tls_port := re.search(r",tls-port=(\d+)", where)):
+            port = tls_port[1]
         flag_names = flags.split(",")
         if "myself" in flag_names:
             own = name
