@@ -2,6 +2,7 @@
 
 import functools
 import os
+import sys
 import tempfile
 from pathlib import Path
 
@@ -24,6 +25,9 @@ OF_THE_HOST = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "l
 @functools.cache
 def _plugins():
     """Let an inventory look something up, as `ansible-inventory` does."""
+    # Ansible finds the collection's filters only in packages that its own loader has imported.
+    for name in [name for name in sys.modules if name.partition(".")[0] == "ansible_collections"]:
+        del sys.modules[name]
     init_plugin_loader([str(ROOT / "collections")])
 
 
