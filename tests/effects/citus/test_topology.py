@@ -29,9 +29,8 @@ def test_rejects_wrong_repository_before_changing_the_host(playbook, inventory, 
     assert Message("APT_SIGNATURE_INVALID", repository["uri"]) in run.messages
     available = next(iter(citus_archive.packages(archive)))
     missing = f"{available.rpartition('.')[0]}.99"
-    # The coordinator is in the run, and would refuse another version as an upgrade.
-    version = f"{{{{ '{missing}' if inventory_hostname == '{SPARE}' else '{spare.vars['citus_version']}' }}}}"
-    run = playbook.run({"citus_version": version}, only_spare, fails=True)
+    # The coordinator would refuse another version as an upgrade. Without it, an empty node needs a confirmation.
+    run = playbook.run({"citus_version": missing, "cistern_confirm": SPARE}, [*JOINED, "--limit", SPARE], fails=True)
     assert Message("APT_VERSION_UNAVAILABLE", missing, available) in run.messages
     assert spare.run(apt_files) == before
     assert not spare.host.exists("pg_lsclusters") and not spare.host.file("/etc/postgresql-common").exists
