@@ -112,8 +112,8 @@ def test_reports_stopped_server_and_bad_files_with_working_fixes(
         coordinator.run(f"openssl x509 -in /root/original -signkey {key} -days 0 -out {certificate}; {reload}")
         found = diagnose()
     assert found.code == 2 and {("env-differs", watch.name), ("redis-stopped", stopped.name)} <= found.of("warning")
-    # The coordinator's connection to itself may also fail on the expired certificate.
-    assert found.critical - {("citus-node-unreachable", coordinator.name)} == {
+    # With an expired certificate, the coordinator also cannot connect to the nodes.
+    assert {finding for finding in found.critical if finding[0] != "citus-node-unreachable"} == {
         ("redis-conf-broken", misconfigured.name),
         ("env-password-refused", watch.name),
         ("certificate-ended", coordinator.name),
