@@ -93,7 +93,8 @@ def test_role_applies_a_change_in_a_users_play(installed, everyone):
     client = everyone["debian13"].redis()
     change = ("--extra-vars", '{"redis_host_config": {"maxmemory": "77mb"}}')
     output = installed.play(ROLE, *change)
-    assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(output) and "debian12" not in output
+    assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(output)
     assert client.config_get("maxmemory")["maxmemory"] == str(77 << 20)
+    assert everyone["debian12"].redis().config_get("maxmemory")["maxmemory"] != str(77 << 20)
     assert "changed=0" in installed.play(ROLE, *change)
     assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(installed.play(ROLE))
