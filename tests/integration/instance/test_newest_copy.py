@@ -3,6 +3,7 @@
 import shutil
 
 import pytest
+import redis
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import wait_for_keys, write_keys
@@ -143,3 +144,25 @@ def test_replaced_primary_starts_as_a_replica(network):
     primary.service.start()
     wait_for(lambda: primary.is_replica_of(replica), 60)
     wait_for_keys(deployment.instances, 500)
+
+
+@pytest.mark.parametrize("obstacle", ["bind", "requirepass"])
+def test_refuses_second_primary_if_new_members_cannot_query_the_server_with_the_data(network, obstacle):
+    deployment = Deployment(network, 2, redis_mode="replication")
+    new, existing = deployment.instances
+    directives = {"bind": existing.address, "port": existing.port, "dir": existing.data_directory}
+    directives |= {"requirepass": existing.password}
+    directives[obstacle] = {"bind": f"{network.prefix}.99", "requirepass": "the-previous-password"}[obstacle]
+    existing.config_file.write_text("".join(f"{name} {value}\n" for name, value in directives.items()))
+    existing.service.start()
+    with redis.Redis(directives["bind"], existing.port, password=directives["requirepass"]) as client:
+        client.set("key", 1)
+
+    with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN", existing.name, "redis_initial_primary"):
+        deployment.converge()
+    assert not new.service.pid
+
+    deployment.variables["redis_initial_primary"] = existing.name
+    deployment.converge()
+    assert new.is_replica_of(existing)
+    wait_for_keys(deployment.instances, 1)

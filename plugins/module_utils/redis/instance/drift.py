@@ -44,6 +44,7 @@ def drift(want: Want) -> dict:
         steps = _plan_safely(want, have)
         moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
         wrong += closed_to(want, have) + cluster_node.check_bus(want, have)
+        wrong += replication_risks.check_primary_is_visible(want, have)
         health = redis_health.of_instance(want, have)
         # where something differs, the change proves it
         health["instance"] += [] if steps else redis_prove.closed_now(want, have)

@@ -1,4 +1,4 @@
-"""Pure assessment of the data that a full synchronization would overwrite, in replication and Sentinel modes."""
+"""Assessment of the data that a full synchronization would overwrite, in replication and Sentinel modes."""
 
 from __future__ import annotations
 
@@ -97,6 +97,24 @@ def _unverified(want: Want, have: Have, primary) -> Risk:
         "Start the member that has the current data and rerun.",
         want["host"],
     )
+
+
+def check_primary_is_visible(want: Want, have: Have) -> list[str]:
+    """Return an error if only this member has keys, but the others cannot query it and would choose another primary."""
+    deployment, decision = want["deployment"], have["decision"]
+    if not decision or decision.why != topology.ONLY_ONE_WITH_KEYS:
+        return []
+    if decision.primary != deployment["me"] or decision.primary == deployment["initial"]:
+        return []
+    [node] = [node for node in deployment["nodes"] if node["host"] == want["host"]]
+    state = topology.observe_node(node, [want["password"]])
+    if state["answers"]:
+        return []
+    return [
+        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_own_data(have)}, but the other members cannot query it yet "
+        f"({state['why']}), so {_name_of(want, deployment['initial'])} would become a second primary. "
+        f"Set redis_initial_primary: {want['host']} for {deployment['name']} and rerun."
+    ]
 
 
 def describe_stopped(want: Want, have: Have) -> dict:
