@@ -50,6 +50,7 @@ def test_recovers_coordinator_without_data_directory(backed_up, playbook, coordi
 
     request = prepare_for_restore(playbook, refused)
     assert worker.rows("SELECT * FROM pg_dist_shard") == shard_map != []
+    assert len(coordinator.run("pg_lsclusters --no-header").splitlines()) == 1
     playbook.run(request, name="citus_restore")
     assert chat_tables.contents(coordinator) == backed_up
 

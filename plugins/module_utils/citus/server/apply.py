@@ -107,6 +107,9 @@ def _create(want: Want, have: Have):
         os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
     path = folder(want)
     if os.path.isdir(path):
+        # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
+        with contextlib.suppress(FileNotFoundError):
+            os.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
         os.rename(path, f"{path}.before-cistern-{int(time.time())}")
     command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", want["data_dir"]]
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
