@@ -60,6 +60,8 @@ def host_vars_of(inventory, group, role, prefixes):
         known = {**defaults, **variables.get_vars(host=host), "hostvars": everyone}
         templar = Templar(loader, variables=known)
         wanted = [name for name in known if name.startswith((*prefixes, *OF_THE_HOST))]
+        if "redis_deployment" not in known:  # The default depends on it, and spare hosts have none.
+            wanted = [name for name in wanted if name != "redis_ca_dir"]
         found[host.name] = {name: templar.template(known[name]) for name in wanted}
     return found
 

@@ -75,7 +75,7 @@ def controller(inventory):
     found = Controller(f"cistern-{network}-{HOST}", str(path))
     found.run("mkdir -p /opt/controller")
     found.copy([*TREE, *LAB, str(path.parent)])
-    found.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client")
+    found.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client git")
     told = settings_of_pip()
     if "cert" in told:
         faults.podman("cp", told["cert"], f"{found.container}:/opt/pip-ca.pem")
