@@ -64,7 +64,7 @@ def parse_info(info) -> dict:
         # A replica that never had a link reports -1, or before Redis 6.2 the Unix time.
         "age": age if 0 <= age <= uptime + 1 else None,
         "uptime": uptime,
-        "restores_id": int(str(info["redis_version"]).split(".")[0]) >= 7 and not int(info.get("aof_enabled", 0)),
+        "restores_id": int(str(info["redis_version"]).partition(".")[0]) >= 7 and not int(info.get("aof_enabled", 0)),
     }
 
 

@@ -48,7 +48,7 @@ def check_bus(want: Want, have: Have) -> list[str]:
     values = [{running[name], wanted[name]} for name in ("bind", "cluster-announce-ip", "port")]
     if all(len(pair) == 1 or "0" in pair for pair in values):
         return []
-    [node] = [typing.cast("Member", each) for each in want["deployment"]["nodes"] if each["host"] == want["host"]]
+    [node] = [typing.cast(Member, each) for each in want["deployment"]["nodes"] if each["host"] == want["host"]]
     address, port = node["address"], node["bus_port"]
     # Other errors prove nothing: a host may be unable to reach its own address behind NAT.
     with contextlib.suppress(OSError):

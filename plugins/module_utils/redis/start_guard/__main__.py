@@ -35,7 +35,7 @@ def read_settings(path):
 
 class Guard:
     def __init__(self, unit):
-        _comment, _, job = (state.read(unit, "json") or "").partition("\n")
+        _comment, _newline, job = (state.read(unit, "json") or "").partition("\n")
         self.unit, self.job = unit, json.loads(job)
         self.settings = read_settings(self.job["conf"])
         self.messages: list[str] = []
@@ -148,7 +148,11 @@ class Guard:
 
 
 def _measure_directory(directory):
-    return sum(os.path.getsize(os.path.join(parent, name)) for parent, _, names in os.walk(directory) for name in names)
+    return sum(
+        os.path.getsize(os.path.join(parent, name))
+        for parent, _directories, names in os.walk(directory)
+        for name in names
+    )
 
 
 def main(operation, unit) -> int:
