@@ -64,7 +64,7 @@ class ActionModule(InventoryCheck):
         """Return where the Citus of the inventory is reached: {host, port, name, ca}, {} where it has none."""
         names = self.vars["groups"].get("citus_coordinator", [])[:1]
         for name in names:
-            node = citus_node.read(self, name)
+            node = citus_node.read(self.inventory, name)
             options = citus_schema.options()
             database = {"host": str(node.address()), "port": integer(node.get("citus_port", options), 5432)}
             return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
@@ -72,12 +72,12 @@ class ActionModule(InventoryCheck):
 
     def _host(self, name):
         deployment = str(self.vars["hostvars"][name].get("redis_deployment", ""))
-        read = self.read(name, "cache", ("cache_",), cache_policy.LAYERS)
+        read = self.inventory.read(name, "cache", ("cache_",), cache_policy.LAYERS)
         return cache_policy.Host(name=name, deployment=deployment, **read)
 
     def _instance(self, host):
-        read = self.read(host.name, "redis", ("redis_",), ())
-        machine = self.machine(host.name)
+        read = self.inventory.read(host.name, "redis", ("redis_",), ())
+        machine = self.inventory.machine(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
         options = redis_schema.options()
         port, announced = instance.own_port(options), integer(instance.values.get("redis_announce_port"), 0)

@@ -27,15 +27,17 @@ class ActionModule(InventoryCheck):
     version is being changed (`upgrading`), not against that.
     """
 
+    ROLE = "citus"
+
     def validate(self):
         groups = self.vars["groups"]
         coordinators = groups.get("citus_coordinator", [])
         names = [*coordinators, *[name for name in groups.get("citus", []) if name not in coordinators]]
-        nodes = [citus_node.read(self, name) for name in names]
+        nodes = [citus_node.read(self.inventory, name) for name in names]
         options = citus_schema.options()
         errors, warnings = citus_inventory.check(nodes, options, citus_schema.settings())
         variable = self._task.args.get("names")
-        target = self._templar.template(self.vars.get(variable, "")) if variable else ""
+        target = self.vars.get(variable, "") if variable else ""
         if variable:
             errors = [*errors, *citus_removal.problems(nodes, options, target)]
         claims = {} if variable else host_claims.of_citus(nodes, options)
@@ -55,8 +57,8 @@ class ActionModule(InventoryCheck):
         return errors, warnings, lambda: {**self._cluster(nodes, options, target, claims), "lost": lost}
 
     def _check_data(self, endpoints):
-        args, hostvars = self._task.args, self.vars["hostvars"]
-        observed = {node["host"]: hostvars.raw_get(node["host"]).get(self._register()) or {} for node in endpoints}
+        args = self._task.args
+        observed = {node["host"]: self.inventory.get_result(node["host"], self._register()) for node in endpoints}
         is_maintenance = args.get("names") or any(
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
         )
@@ -80,7 +82,7 @@ class ActionModule(InventoryCheck):
     def _select_verifier(self, nodes):
         """Return the host that checks the cluster at the end of the run, or "" if repairs remain unapplied."""
         hosts = self.vars["ansible_play_hosts_all"]
-        observed = [self.vars["hostvars"].raw_get(name).get(self._register()) or {} for name in hosts]
+        observed = [self.inventory.get_result(name, self._register()) for name in hosts]
         applies = health.applies_changes(self.vars, ("citus", "citus_topology", "citus_tables", "citus_configure"))
         return citus_due.first_node(nodes, hosts) if applies or citus_due.has_lasting_problem(observed) else ""
 

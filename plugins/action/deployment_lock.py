@@ -31,9 +31,10 @@ class ActionModule(ActionBase):
         self._vars, self._name = task_vars, self._task.args["name"]
         self._holder = locking.identify_run(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
+        machine = hostvars.resolve(self._templar, task_vars).inventory.machine(host)
         # Workers share no memory, so files record this run's attempts.
         attempts = Path(constants.DEFAULT_LOCAL_TMP, f"cistern-locks-{self._holder['id']}")
-        record = attempts / self._name / quote(str(hostvars.machine(task_vars, host)), safe="")
+        record = attempts / self._name / quote(str(machine), safe="")
         record.parent.mkdir(parents=True, exist_ok=True)
         outcomes = [path.read_text("ascii") for path in record.parent.iterdir()]
         if record.exists() or outcomes.count("held") >= LEASES_PER_LOCK:

@@ -10,7 +10,7 @@ class ActionModule(InventoryCheck):
 
     def validate(self):
         hosts = [
-            doctor_variables.Host(name, **self.read(name, "doctor", ("doctor_",), ("doctor_thresholds",)))
+            doctor_variables.Host(name, **self.inventory.read(name, "doctor", ("doctor_",), ("doctor_thresholds",)))
             for name in self.vars["ansible_play_hosts_all"]
         ]
         errors = doctor_variables.check(hosts, role_files.options("doctor"), self._task.args["thresholds"])

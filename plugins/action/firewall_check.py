@@ -26,7 +26,8 @@ class ActionModule(InventoryCheck):
         self._groups = {name: self.vars["groups"].get(name, []) for name in ("redis", "citus", "app", "monitoring")}
         sentinel_hosts = self.vars["groups"].get("redis_sentinel", [])
         instances = {
-            name: redis_instance.read(self, name) for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
+            name: redis_instance.read(self.inventory, name)
+            for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
         }
         of_redis = ([instances[name] for name in self._groups["redis"]], [instances[name] for name in sentinel_hosts])
         deployments = redis_deployments.deployments(*of_redis, redis_schema.options())
@@ -49,9 +50,9 @@ class ActionModule(InventoryCheck):
         hosts = [
             monitoring_host.Host(
                 name=name,
-                machine=self.machine(name),
-                **self.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
-                fallback=self.machine(name)[0],
+                machine=self.inventory.machine(name),
+                **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
+                fallback=self.inventory.machine(name)[0],
                 instance=claims.get(name),
                 node={"host": name} if name in self._groups["citus"] else None,
             )
@@ -62,7 +63,7 @@ class ActionModule(InventoryCheck):
         return {host.name: {"address": host.address(), "ports": of_hosts[host.name]["ports"]} for host in hosts}
 
     def _host(self, name, instance, deployments, claims, watched):
-        addresses, ports, networks = [self.machine(name)[0]], list(claims.get(name, {}).get("ports", [])), {}
+        addresses, ports, networks = [self.inventory.machine(name)[0]], list(claims.get(name, {}).get("ports", [])), {}
         if instance:
             addresses += [instance.address(), instance.directives().get("bind-source-addr") or ""]
             for variable, port in [BESIDE[each["variable"]] for each in ports if each["variable"] in BESIDE]:
@@ -72,18 +73,18 @@ class ActionModule(InventoryCheck):
             ports += watched[name]["ports"]
         if name in self._groups["citus"]:
             # one that is to leave is there until it is empty
-            node, options = citus_node.read(self, name), citus_schema.options()
+            node, options = citus_node.read(self.inventory, name), citus_schema.options()
             addresses.append(node.address())
             ports.append({"variable": "citus_port", "port": integer(node.get("citus_port", options), 5432)})
             networks = {"citus_port": _let_in_by(node)}
         return firewall_doors.Host(
             name=name,
-            machine=self.machine(name),
+            machine=self.inventory.machine(name),
             addresses=addresses,
             ports=ports,
             callers=self._callers(name, deployments),
             networks=networks,
-            **self.read(name, "firewall", ("firewall_",), ()),
+            **self.inventory.read(name, "firewall", ("firewall_",), ()),
         )
 
     def _callers(self, name, deployments):

@@ -68,13 +68,13 @@ class ActionModule(InventoryCheck):
 
     def _open_buses(self, names, deployments):
         """Return the hosts on machines where others than the nodes of a cluster reach its bus."""
-        machines = {self.machine(name) for name in redis_advisories.open_buses(deployments)}
-        return [name for name in names if self.machine(name) in machines]
+        machines = {self.inventory.machine(name) for name in redis_advisories.open_buses(deployments)}
+        return [name for name in names if self.inventory.machine(name) in machines]
 
     def _instance(self, name):
         """Return a host of Redis with what its machine has reported in this run: how far TLS is introduced there."""
-        reported = self.vars["hostvars"].raw_get(name)
-        return redis_instance.read(self, name, observed=reported.get("__redis_observed", reported.get("__observed")))
+        reported = self.inventory.get_result(name, "__redis_observed") or self.inventory.get_result(name, "__observed")
+        return redis_instance.read(self.inventory, name, observed=reported)
 
     def _sentinel(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")
@@ -87,11 +87,11 @@ class ActionModule(InventoryCheck):
     def _host(self, name, instances, sentinels, levels):
         instance, host_vars = instances.get(name), self.vars["hostvars"][name]
         level = levels.get(instance.values["redis_deployment"], redis_tls.OFF) if instance else ""
-        machine = self.machine(name)
+        machine = self.inventory.machine(name)
         return monitoring_host.Host(
             name=name,
             machine=machine,
-            **self.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
+            **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
             fallback=host_vars.get("redis_address") or host_vars.get("citus_address") or machine[0],
             watches=name in self.vars["groups"].get("monitoring", []),
             instance=self._of_redis(instance, level) if instance else None,
@@ -113,11 +113,11 @@ class ActionModule(InventoryCheck):
         }
 
     def _scrapes_sentinel(self, name):
-        read = self.read(name, "monitoring", ("monitoring_sentinels",), ())
+        read = self.inventory.read(name, "monitoring", ("monitoring_sentinels",), ())
         return boolean(read["values"].get("monitoring_sentinels", True), strict=False)
 
     def _node(self, name):
-        node = citus_node.read(self, name)
+        node = citus_node.read(self.inventory, name)
         if node.get("citus_node_state", citus_schema.options()) == "absent":
             return None
         database = node.get("citus_database", citus_schema.options())
@@ -154,7 +154,7 @@ class ActionModule(InventoryCheck):
             cache_policy.Host(
                 name=name,
                 deployment=self.vars["hostvars"][name].get("redis_deployment", ""),
-                **self.read(name, "cache", ("cache_",), cache_policy.LAYERS),
+                **self.inventory.read(name, "cache", ("cache_",), cache_policy.LAYERS),
             )
             for name in names
         ]

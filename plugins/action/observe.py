@@ -78,6 +78,9 @@ class ActionModule(ActionBase):
         variables = Variables(self._templar, task_vars)
         given = dict(self._task.args)
         due = given.pop("due", {})
+        for request in given.pop("requests", []):
+            due, given = {**due, **request.get("due", {})}, {**given, **request}
+        given.pop("due", None)
         files = variables.expression(given.pop("files", []))
         has = variables.expression(given.pop("has", {}))
         absent = {name for name, there in has.items() if not there}

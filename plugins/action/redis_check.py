@@ -29,6 +29,8 @@ class ActionModule(InventoryCheck):
     the rest is validated and reported as it is without it.
     """
 
+    ROLE = "redis"
+
     def run(self, tmp=None, task_vars=None):
         found = super().run(tmp, task_vars)
         strict, due = self._task.args.get("health"), found.get("due")
@@ -42,12 +44,12 @@ class ActionModule(InventoryCheck):
         playing = self.vars["ansible_play_hosts_all"]
         # with --limit too, the neighbours of an instance count: their ports, their memory
         groups = self.vars["groups"]
-        instances = [self._instance(name) for name in groups.get("redis", playing)]
+        instances = [self._instance(name) for name in groups["redis"]]
         known = {instance.name: instance for instance in instances}
         sentinel_hosts = [known.get(name) or self._instance(name) for name in groups.get("redis_sentinel", [])]
         options = redis_schema.options()
         variable = self._task.args.get("names")
-        target = self._templar.template(self.vars.get(variable, "")) if variable else None
+        target = self.vars.get(variable, "") if variable else None
         leaves = variable == "redis_remove"
         # several hosts of a cluster go at once, as its slots would else move more than once
         targets = [each.strip() for each in str(target).split(",") if each.strip()] if leaves and target else [target]
@@ -105,8 +107,8 @@ class ActionModule(InventoryCheck):
 
     def _observed(self):
         """Return {host: what it has reported}, of the hosts of this run."""
-        hostvars, playing = self.vars["hostvars"], self.vars["ansible_play_hosts_all"]
-        return {name: hostvars.raw_get(name).get(self._register()) for name in playing}
+        playing = self.vars["ansible_play_hosts_all"]
+        return {name: self.inventory.get_result(name, self._register()) for name in playing}
 
     def _due(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
@@ -128,9 +130,9 @@ class ActionModule(InventoryCheck):
         """Return {host: what it says of the deployment that it uses}."""
         names = ("app_env_deployment", "app_env_redis_user")
         hosts = self.vars["groups"].get("app", [])
-        return {name: self.read(name, "app_env", names, ())["values"] for name in hosts}
+        return {name: self.inventory.read(name, "app_env", names, ())["values"] for name in hosts}
 
     def _instance(self, name):
-        reported = self.vars["hostvars"].raw_get(name).get(self._register(), {})
+        reported = self.inventory.get_result(name, self._register())
         facts = reported.get("facts") if self._task.args.get("machines") else None
-        return redis_instance.read(self, name, facts, reported)
+        return redis_instance.read(self.inventory, name, facts, reported)

@@ -3,6 +3,7 @@
 Ansible's templar needs the collection loader, which cannot share a process with the tests' direct imports.
 """
 
+import contextlib
 import functools
 import importlib
 import re
@@ -12,7 +13,8 @@ import jinja2.meta
 from ansible.plugins.filter import core as core_filters
 from ansible.plugins.filter import mathstuff
 from ansible.plugins.test import core as core_tests
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible.template import is_trusted_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, role_files
 from local_host import PLUGINS
 
 ROOT = role_files.ROLES.parent
@@ -96,3 +98,69 @@ class RoleVariables:
         elif source and not file.get("absent"):
             file["content"] = (ROOT / source).read_text()
         return file
+
+
+class PlainSource:
+    """A replacement for ansible_compat.TaskVariableSource. See resolve()."""
+
+    strategy = "linear"
+
+    def __init__(self, host, hosts, groups, registers, play):
+        self._hosts, self._registers = hosts, registers
+        self._magic = {"groups": {"all": list(hosts), **groups}, "hostvars": hosts, "playbook_dir": "/srv/project"}
+        self._play = {f"ansible_play_{name}": list(hosts) for name in ("hosts", "hosts_all", "batch")}
+        self._play |= {"ansible_check_mode": False, "ansible_run_tags": ["all"], "ansible_skip_tags": [], **play}
+        self.current = self.get_task_variables(host)
+
+    def list_targets(self):
+        return self._play["ansible_play_hosts_all"]
+
+    def get_task_variables(self, name):
+        return self.get_inventory_variables(name) | self._play
+
+    def get_inventory_variables(self, name):
+        return {**self._hosts[name], **self.get_registers(name), **self._magic, "inventory_hostname": name}
+
+    def get_registers(self, name):
+        return self._registers.get(name, {})
+
+    def create_evaluator(self, variables):
+        def evaluate(value):
+            if isinstance(value, list):
+                return [evaluate(item) for item in value]
+            if not is_trusted_as_template(value):
+                return value
+            function, names = _compile("redis", str(value))
+            return function({name: evaluate(variables[name]) for name in names if name in variables})
+
+        return evaluate
+
+
+def resolve(role, host, hosts, groups=None, registers=None, **play):
+    """Return the HostVariables that a role's model receives on `host`.
+
+    `hosts` is {name: literal inventory variables}, `groups` is {name: hosts}, `registers` is {host: {name: result}},
+    and `play` contains play variables and overrides of `ansible_play_hosts` and similar.
+    """
+    source = PlainSource(host, hosts, groups or {}, registers or {}, play)
+    return hostvars.Inventory(source, role)[host]
+
+
+def render_file(role, variables, file):
+    """Return one of a model's files with `content` instead of `template`, `vars` and `source`."""
+    file = dict(file)
+    template, source, own = file.pop("template", None), file.pop("source", None), file.pop("vars", {})
+    if template and not file.get("absent"):
+        function, _names = _compile(role, (ROOT / "roles" / role / "templates" / template).read_text())
+        file["content"] = function({**_read_defined(variables), **own})
+    elif source and not file.get("absent"):
+        file["content"] = (ROOT / "roles" / role / "files" / source).read_text()
+    return file
+
+
+def _read_defined(variables):
+    values = {}
+    for name in variables:
+        with contextlib.suppress(jinja2.UndefinedError):
+            values[name] = variables[name]
+    return values

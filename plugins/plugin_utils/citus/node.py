@@ -9,13 +9,13 @@ LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")
 
 
-def read(check, name):
+def read(inventory, name):
     """Return the Node of an inventory host; `check` is the common.check.InventoryCheck that needs it."""
-    coordinates = name in check.vars["groups"].get("citus_coordinator", [])
-    own = check.read(name, "citus", PREFIXES, LAYERS)
-    default = default_ca_dir(check.vars["hostvars"].raw_get(name).get("inventory_dir"), "citus")
+    coordinates = name in inventory.groups["citus_coordinator"]
+    own = inventory.read(name, "citus", PREFIXES, LAYERS)
+    default = default_ca_dir(inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"], "citus")
     authority = str(own["values"].get("citus_ca_dir") or default)
-    return Node(name, coordinates, check.machine(name), **own, authority=authority)
+    return Node(name, coordinates, inventory.machine(name), **own, authority=authority)
 
 
 class Node(typing.NamedTuple):

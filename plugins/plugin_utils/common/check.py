@@ -1,43 +1,43 @@
-"""What the actions that validate an inventory share: they contact no host, and fail with all that is wrong at once."""
+"""The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 
 
 class InventoryCheck(ActionBase):
-    """A check says in validate() what is wrong, what is a risk, and what it found."""
+    """Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory."""
 
     _requires_connection = False
+    ROLE = ""
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
-        self.vars = task_vars
+        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE)
+        self.inventory = self.vars.inventory
+        if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
+            return failed(
+                [
+                    f"[PLAY_STRATEGY_UNSUPPORTED] strategy: {self.inventory.source.strategy} lets hosts run ahead of "
+                    "each other, and the role must coordinate them. Use the default strategy, linear"
+                ]
+            )
         errors, warnings, found = self.validate()
         return failed(errors) if errors else {"changed": False, "warnings": warnings, **(found() if found else {})}
 
     def validate(self):
-        """Return (errors, warnings, found): sentences, and a function that returns the rest of the result."""
+        """Return (errors, warnings, found): messages, and a function that returns the rest of the result."""
         raise NotImplementedError
 
-    def read(self, name, role, prefixes, layers):
-        """Return {values, origins, broken} of a host's variables."""
-        return hostvars.read(self, self.vars, name, role, prefixes, layers)
-
-    def machine(self, name):
-        """Return what tells the machine of a host from another."""
-        return hostvars.machine(self.vars, name)
-
     def find_report(self, name, register):
-        """Return a host's observation, possibly from an earlier play of site.yml, or None if it was not reached."""
-        variables = self.vars["hostvars"].raw_get(name)
-        results = (variables.get(each) for each in (register, "__observed"))
+        """Return a host's observation, possibly from the start of site.yml, or None if it was not reached."""
+        results = (self.inventory.get_result(name, each) for each in (register, "__observed"))
         return next((result for result in results if result and not result.get("unreachable")), None)
 
     def left_out(self):
-        """Return the hosts that --limit keeps out of this play; site.yml goes on without some that it has observed."""
+        """Return the hosts that --limit excludes from this play and that site.yml has not observed."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
-        return {name for name in limited if "__observed" not in self.vars["hostvars"].raw_get(name)}
+        return {name for name in limited if not self.inventory.get_result(name, "__observed")}
 
 
 def failed(errors):

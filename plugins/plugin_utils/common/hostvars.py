@@ -1,56 +1,221 @@
-"""What the inventory says of a host, and where: read as it is written, before a default is laid under it."""
+"""The variables of all hosts, from every source, in Ansible's order of precedence.
+
+Validation and the roles' models both read variables through this module, so the validated values are the applied ones.
+"""
+
+import functools
+from collections.abc import Mapping
 
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
-from ansible_collections.cistern.core.plugins.plugin_utils.common.origin import origin
-from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES, options
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling import misread
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import usable
 
+# The keys of cistern_groups. Each is also the default name of its inventory group.
+GROUPS = ("redis", "redis_sentinel", "redis_drill", "citus", "citus_coordinator", "app", "monitoring")
+# The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
+ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "app_example": "app"}
 
-def read(action, task_vars, name, role, prefixes, layers):
-    """Return {values, origins, broken} of a host's variables with one of these prefixes.
 
-    `origins` are {variable: file:line}, and {(layer, key): file:line} of the settings in `layers`; `broken` are
-    {variable: why} of those that cannot be evaluated, that YAML reads otherwise than they are written, or that are of
-    another kind than the role's. Those of another kind have no value: a check that goes on with them would fail.
+def _trust(value):
+    if isinstance(value, list):
+        return [_trust(item) for item in value]
+    return ansible_compat.trust_as_template(value) if isinstance(value, str) and "{{" in value else value
+
+
+# Loaded on import: Ansible imports action plugins once, before it forks a worker per task and host.
+DEFAULTS = {name: _trust(value) for name, value in role_files.all_defaults().items()}
+
+
+def resolve(templar, task_vars, role=""):
+    """Return the HostVariables of the current host. `role` is the role whose configuration is read."""
+    source = ansible_compat.TaskVariableSource(templar, task_vars)
+    return Inventory(source, role)[task_vars["inventory_hostname"]]
+
+
+class Inventory(Mapping):
+    """{host: HostVariables}, like `hostvars` but with play variables, role variables and the roles' defaults.
+
+    `source` is an ansible_compat.TaskVariableSource. For a host that the play does not target, inventory variables
+    take precedence over those of the play.
     """
-    raw = task_vars["hostvars"].raw_get(name)
-    values, origins, broken = {}, {}, {}
-    # a variable may refer to a default of the role, which hostvars do not have
-    defaults = action._loader.load_from_file(str(ROLES / role / "defaults" / "main.yml"), unsafe=True)  # not a copy
-    templar = action._templar.copy_with_new_env(
-        available_variables={**defaults, **raw, "hostvars": task_vars["hostvars"]}
-    )
-    for variable in [each for each in raw if str(each).startswith(prefixes)]:
-        origins[variable] = origin(raw[variable])
-        try:
-            values[variable] = templar.template(raw[variable])
-        except AnsibleError as error:
-            text = str(error).splitlines()[0]
-            # a password may have by chance what begins one
-            is_text = "Syntax error" in text and " named " not in text
-            hint = "; write !unsafe before a text that is no template" if is_text else ""
-            broken[variable] = f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}{hint}"
-            continue
-        wrong = list(misread(values[variable]))
-        if wrong:
-            broken[variable] = "; ".join(wrong)
-        if variable in layers and isinstance(raw[variable], dict):
-            origins.update({(variable, key): origin(value, key) for key, value in raw[variable].items()})
-    values, of_another_kind = usable(values, options(role))
-    return {"values": values, "origins": origins, "broken": {**of_another_kind, **broken}}
+
+    def __init__(self, source, role):
+        self.source, self._role, self._hosts = source, role, {}
+
+    def __getitem__(self, name):
+        if name not in self._hosts:
+            if name not in self:
+                raise KeyError(name)
+            self._hosts[name] = HostVariables(self, name, self._collect(name))
+        return self._hosts[name]
+
+    def __contains__(self, name):
+        return name in self.source.current["hostvars"]
+
+    def __iter__(self):
+        return iter(self.source.current["hostvars"])
+
+    def __len__(self):
+        return len(self.source.current["hostvars"])
+
+    @functools.cached_property
+    def targets(self):
+        """The hosts that the play's pattern matches, regardless of --limit and serial, as dictionary keys."""
+        return dict.fromkeys(self.source.list_targets())
+
+    @functools.cached_property
+    def groups(self):
+        """{key of cistern_groups: hosts}, for every key, and "all".
+
+        Raises:
+            AnsibleError: cistern_groups has an unknown key or names a group that does not exist.
+        """
+        current = self.source.current
+        names = self[current["inventory_hostname"]].get("cistern_groups") or {}
+        _check_group_names(names, current["groups"])
+        groups = {key: current["groups"].get(names.get(key, key), []) for key in ("all", *GROUPS)}
+        own = ROLE_GROUPS.get(self._role)
+        if own and own not in names and self.targets.keys().isdisjoint(groups[own]):
+            others = {*groups["redis_sentinel"]} if own == "redis" else ()
+            groups[own] = [name for name in self.targets if name not in others] or groups[own]
+        elif own == "redis":
+            # A host without a password in the inventory is configured by the variables of another play.
+            groups[own] = [name for name in groups[own] if name in self.targets or "redis_password" in self[name]]
+        if len(groups["citus"]) == 1 and not groups["citus_coordinator"]:
+            groups["citus_coordinator"] = groups["citus"]
+        return groups
+
+    def get_result(self, name, register):
+        """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""
+        return self.source.get_registers(name).get(register) or {}
+
+    def machine(self, name):
+        """Return (address, SSH port), which is equal for the inventory hosts of one machine."""
+        address, port = self[name].get("ansible_host", name), self[name].get("ansible_port", 22)
+        return (str(literal(address) or name_key(address)), int(port) if str(port).isdigit() else port)
+
+    def read(self, name, role, prefixes, layers):
+        """Return {values, origins, broken} for validation: the variables with these prefixes that the operator set.
+
+        `origins` is {variable: "file:line"}, and {(layer, key): "file:line"} for the settings in `layers`. `broken` is
+        {variable: error} for values that cannot be evaluated, that YAML has misread, or that have the wrong type.
+        Values of the wrong type are omitted from `values`.
+        """
+        host, values, origins, broken = self[name], {}, {}, {}
+        for variable, raw in host.select_defined(prefixes).items():
+            origins[variable] = ansible_compat.origin(raw)
+            try:
+                values[variable] = host[variable]
+            except AnsibleError as error:
+                broken[variable] = _describe_template_error(error)
+                continue
+            if problems := list(misread(values[variable])):
+                broken[variable] = "; ".join(problems)
+            if variable in layers and isinstance(raw, dict):
+                origins.update({(variable, key): ansible_compat.origin(value, key) for key, value in raw.items()})
+        if "redis_deployment".startswith(prefixes) and name in self.groups["redis"]:
+            values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
+        values, wrong_types = usable(values, role_files.options(role))
+        return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
+
+    def _collect(self, name):
+        of_task = self.source.get_task_variables(name)
+        if name in self.targets:
+            return of_task
+        of_inventory = self.source.get_inventory_variables(name)
+        if ROLE_GROUPS.get(self._role) == "redis" and of_inventory.get("redis_deployment") not in self._deployments:
+            of_task = {key: value for key, value in of_task.items() if not key.startswith("redis_")}
+        return {**of_task, **of_inventory}
+
+    @functools.cached_property
+    def _deployments(self):
+        """The Redis deployments that the inventory assigns to the play's hosts. Play variables apply to these."""
+        names = [self.source.get_inventory_variables(name).get("redis_deployment") for name in self.targets]
+        return [name for name in names if name]
+
+
+class HostVariables(Mapping):
+    """The evaluated variables of one host, including the defaults of all roles.
+
+    "groups" is Inventory.groups and "hostvars" is the Inventory. Reading a variable that cannot be evaluated raises
+    AnsibleError. Values are shared between readers, so do not modify them.
+    """
+
+    def __init__(self, inventory, name, raw):
+        self.inventory, self.name, self._raw, self._values = inventory, name, raw, {}
+
+    def __getitem__(self, variable):
+        if variable == "groups":
+            return self.inventory.groups
+        if variable == "hostvars":
+            return self.inventory
+        if variable.startswith("ansible_play_"):
+            return self.inventory.source.current[variable]
+        if variable not in self._values:
+            raw = self._raw[variable] if variable in self._raw else DEFAULTS[variable]
+            is_final = raw is self.inventory.source.get_registers(self.name).get(variable)
+            is_plain = isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
+            self._values[variable] = raw if is_final or is_plain else self._evaluate(raw)
+        return self._values[variable]
+
+    def __contains__(self, variable):
+        return variable in self._raw or variable in DEFAULTS
+
+    def __iter__(self):
+        return iter({**DEFAULTS, **self._raw})
+
+    def __len__(self):
+        return len({**DEFAULTS, **self._raw})
+
+    def select_defined(self, prefixes):
+        """Return {variable: unevaluated value} for the variables with these prefixes that are not role defaults."""
+        return {
+            variable: raw
+            for variable, raw in self._raw.items()
+            if variable.startswith(prefixes) and (not _is_default(variable, raw) or variable in self._of_inventory)
+        }
+
+    @functools.cached_property
+    def _of_inventory(self):
+        return self.inventory.source.get_inventory_variables(self.name)
+
+    @functools.cached_property
+    def _evaluate(self):
+        return self.inventory.source.create_evaluator({**DEFAULTS, **self._raw})
+
+
+def _is_default(variable, raw):
+    """Compare types too: 0 equals false, but is not a valid boolean."""
+    default = DEFAULTS.get(variable)
+    return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
+
+
+def _check_group_names(names, groups):
+    if not isinstance(names, Mapping):
+        raise AnsibleError("[VAR_WRONG_TYPE] cistern_groups: must be a mapping, such as {redis: cache_servers}")
+    for key, name in names.items():
+        if key not in GROUPS:
+            raise AnsibleError(f"[VAR_UNKNOWN_KEY] cistern_groups: has no key '{key}'; use {', '.join(GROUPS)}")
+        if not isinstance(name, str) or name not in groups:
+            raise AnsibleError(
+                f"[INVENTORY_GROUP_MISSING] cistern_groups: {key} is '{name}', and the inventory has no such group"
+                f"{did_you_mean(name, groups)}"
+            )
+
+
+def _describe_template_error(error):
+    text = str(error).splitlines()[0]
+    # A password may contain "{{" or "{%" by chance.
+    is_literal = "Syntax error" in text and " named " not in text
+    hint = "; put !unsafe before a string that is not a template" if is_literal else ""
+    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}{hint}"
 
 
 def raw(hostvars, name):
     """Return the variables of a host as they are written; those of a plain mapping as they are."""
     return getattr(hostvars, "raw_get", hostvars.get)(name)
-
-
-def machine(task_vars, name):
-    """Return what tells one machine from another."""
-    hostvars = task_vars["hostvars"][name]
-    address, port = hostvars.get("ansible_host", name), hostvars.get("ansible_port", 22)
-    # one machine may be written in several ways
-    return (str(literal(address) or name_key(address)), int(port) if str(port).isdigit() else port)

@@ -19,6 +19,11 @@ def read(role, path):
     return load(ROLES / role / path)
 
 
+def all_defaults():
+    """Return the default variables of all roles, unevaluated."""
+    return {name: value for path in sorted(ROLES.glob("*/defaults/main.yml")) for name, value in load(path).items()}
+
+
 def vars_files(role):
     """Return the files of what a role derives from its variables: vars/main.yml, or all of the folder vars/main."""
     return sorted((ROLES / role / "vars").glob("main.yml")) or sorted((ROLES / role / "vars/main").glob("*.yml"))

@@ -5,7 +5,7 @@ import functools
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
-from ansible_collections.cistern.core.plugins.plugin_utils.common.origin import position
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import position
 
 # What YAML reads as the number that a person reads too.
 PLAIN = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")

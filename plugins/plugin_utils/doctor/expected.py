@@ -139,4 +139,4 @@ def citus(variables):
 
 def machine(task_vars, host):
     """Return the name of the machine of a host."""
-    return " ".join(str(part) for part in inventory_host.machine(task_vars, host))
+    return " ".join(str(part) for part in inventory_host.resolve(None, task_vars).inventory.machine(host))

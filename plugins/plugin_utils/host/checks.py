@@ -14,7 +14,7 @@ def observed(claims, hostvars, register, part=None):
 
 def facts_of(hostvars, host, register, part=None):
     """Return the facts that a host told of itself in a register, or in a part of it; {} where it told nothing."""
-    result = hostvars.raw_get(host).get(register) or {}
+    result = hostvars.get_result(host, register)
     return ((result if part is None else result.get(part)) or {}).get("facts") or {}
 
 

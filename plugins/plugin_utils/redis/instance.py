@@ -16,21 +16,21 @@ TLS = 1000
 LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
 
 
-def read(check, name, facts=None, observed=None):
-    """Return the Instance of an inventory host; `check` is the common.check.InventoryCheck that needs it.
+def read(inventory, name, facts=None, observed=None):
+    """Return the Instance of an inventory host; `inventory` is a common.hostvars.Inventory.
 
     `observed` is what its machine has reported of the instance and its Sentinel, as the module observe does.
     """
     instance, sentinel = ((observed or {}).get(part) or {} for part in ("instance", "sentinel"))
     # what is wrong with it is told by firewall_check
-    firewall = check.read(name, "firewall", ("firewall_enabled",), ())["values"]
-    families = check.read(name, "cache", ("cache_families",), ())["values"]
-    own = check.read(name, "redis", ("redis_",), LAYERS)
-    inventory_dir = check.vars["hostvars"].raw_get(name).get("inventory_dir")
+    firewall = inventory.read(name, "firewall", ("firewall_enabled",), ())["values"]
+    families = inventory.read(name, "cache", ("cache_families",), ())["values"]
+    own = inventory.read(name, "redis", ("redis_",), LAYERS)
+    inventory_dir = inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"]
     default = default_ca_dir(inventory_dir, "redis", own["values"].get("redis_deployment"))
     return Instance(
         name=name,
-        machine=check.machine(name),
+        machine=inventory.machine(name),
         **own,
         **redis_schema.baselines(),
         facts=facts,

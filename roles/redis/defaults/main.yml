@@ -1,8 +1,9 @@
 ---
 # What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
-# redis_deployment and redis_password have no default: the inventory must say them.
+# redis_password is required and has no default.
 
 # -- what the instance is
+redis_deployment: redis
 redis_mode: standalone
 redis_instance: ''
 redis_port: 6379
@@ -37,7 +38,7 @@ redis_tls: 'off'
 redis_tls_clients: password
 redis_tls_port: "{{ redis_port | int + 1000 }}"
 redis_sentinel_tls_port: "{{ redis_sentinel_port | int + 1000 }}"
-redis_ca_dir: "{{ inventory_dir | cistern.core.default_ca_dir('redis', redis_deployment) }}"
+redis_ca_dir: "{{ inventory_dir | default(playbook_dir, true) | cistern.core.default_ca_dir('redis', redis_deployment) }}"
 redis_ca_passphrase: ''
 redis_certificate_names: []
 redis_certificate_days: 397

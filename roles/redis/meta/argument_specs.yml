@@ -11,7 +11,7 @@ argument_specs:
       redis_deployment:
         description: Name of the deployment, shared by all hosts of the group that makes it up.
         type: str
-        required: true
+        default: redis
       redis_mode:
         description: What the instances of a deployment are to each other.
         type: str

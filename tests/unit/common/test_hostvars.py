@@ -1,32 +1,58 @@
-"""What is told of a variable that cannot be evaluated."""
-
-import types
+"""Variable resolution. tests/integration/roles runs the same rules through ansible-playbook."""
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from local_role import resolve
 from messages import Message
-
-
-class Vars(dict):
-    raw_get = dict.get
 
 
 @pytest.mark.parametrize(
     ("text", "wrong"),
     [
-        # a password that somebody has made up
         ("a{{b-long-enough", "!unsafe"),
         ("long-enough{%-for-all", "!unsafe"),
         ("{{ [] | nofilter }}", "nofilter"),
         ("{{ nowhere }}", "nowhere"),
     ],
 )
-def test_a_text_that_is_taken_for_a_template_says_what_to_write(text, wrong):
-    loader = DataLoader()
-    action = types.SimpleNamespace(_loader=loader, _templar=Templar(loader=loader))
-    task_vars = {"hostvars": Vars(redis1={"redis_password": trust_as_template(text)})}
-    found = hostvars.read(action, task_vars, "redis1", "redis", ("redis_",), ())
-    why = found["broken"]["redis_password"]
+def test_reports_a_value_that_cannot_be_evaluated(text, wrong):
+    inventory = resolve("redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}).inventory
+    inventory.source.create_evaluator = lambda variables: Templar(DataLoader(), variables).template
+    why = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
     assert why == Message("VAR_TEMPLATE_ERROR", wrong) and ("!unsafe" in why) == (wrong == "!unsafe")
+
+
+HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}
+
+
+@pytest.mark.parametrize(
+    ("groups", "play", "expected"),
+    [
+        ({}, {}, ["a", "b"]),
+        ({"redis": ["c"]}, {}, ["a", "b"]),
+        ({"redis": ["a", "c"]}, {}, ["a", "c"]),
+        ({"redis": ["a", "s"]}, {"redis_password": "of the play"}, ["a"]),
+        ({"redis_sentinel": ["b"]}, {}, ["a"]),
+        ({"redis": ["a"], "caches": ["b"]}, {"cistern_groups": {"redis": "caches"}}, ["b"]),
+    ],
+)
+def test_selects_the_redis_instances(groups, play, expected):
+    variables = resolve("redis", "a", HOSTS, groups, ansible_play_hosts_all=["a", "b"], **play)
+    assert variables["groups"]["redis"] == expected
+
+
+@pytest.mark.parametrize(
+    ("names", "code"),
+    [("x", "VAR_WRONG_TYPE"), ({"rediss": "all"}, "VAR_UNKNOWN_KEY"), ({"redis": "x"}, "INVENTORY_GROUP_MISSING")],
+)
+def test_rejects_invalid_group_names(names, code):
+    with pytest.raises(AnsibleError, match=code):
+        resolve("redis", "a", HOSTS, cistern_groups=names)["groups"]
+
+
+def test_play_variables_reach_peers_outside_the_play_but_not_other_deployments():
+    hosts = {"a": {"redis_deployment": "x"}, "b": {"redis_deployment": "x"}, "c": {"redis_deployment": "y"}}
+    inventory = resolve("redis", "a", hosts, ansible_play_hosts_all=["a"], redis_port=7000).inventory
+    assert [inventory[name]["redis_port"] for name in hosts] == [7000, 7000, 6379]

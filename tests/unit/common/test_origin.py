@@ -3,7 +3,7 @@
 import os
 
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cistern.core.plugins.plugin_utils.common.origin import Origin, origin, position
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import Origin, origin, position
 
 
 def test_a_value_of_a_file_is_said_by_file_and_line(tmp_path, monkeypatch):

@@ -123,7 +123,8 @@ def test_case(path):
 
 
 class HostVars(dict):
-    raw_get = dict.get
+    def get_result(self, name, register):
+        return self[name].get(register, {})
 
 
 def test_what_a_host_told_is_found_in_its_register_or_in_a_part_of_it():

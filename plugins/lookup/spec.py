@@ -1,0 +1,48 @@
+"""Give a role's tasks access to its model."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: spec
+author: Cistern (@cistern)
+version_added: 0.1.0
+short_description: Return part of the desired state of the current host
+description:
+  - Derives module arguments and task conditions from a role's variables and from the results registered so far.
+  - The values may contain secrets, so the roles pass them directly to modules and never register them.
+  - This lookup is internal to the collection's roles. The names and shapes of the parts may change in any release.
+options:
+  _terms:
+    description: C(ROLE.PART), where C(PART) is a key of C(SPECS) in C(plugin_utils/ROLE/model.py).
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Apply the configuration
+  cistern.core.redis_config:
+    phase: change
+    instance: "{{ lookup('cistern.core.spec', 'redis.instance') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The part, as described in the model.
+  type: list
+  elements: raw
+"""
+
+import importlib  # noqa: E402 - ansible-test requires the documentation first
+
+from ansible.plugins.lookup import LookupBase  # noqa: E402
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars  # noqa: E402
+
+
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None, **kwargs):
+        return [self._derive(*term.split("."), variables) for term in terms]
+
+    def _derive(self, role, part, variables):
+        model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.{role}.model")
+        return model.SPECS[part](hostvars.resolve(self._templar, variables, role))

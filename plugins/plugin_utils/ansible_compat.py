@@ -1,0 +1,87 @@
+"""Every use of Ansible's internals in the collection. Review this file for each new ansible-core release."""
+
+import os
+
+from ansible import release
+from ansible.errors import AnsibleError
+
+MINIMUM_VERSION = (2, 19)
+
+if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VERSION:
+    raise AnsibleError(
+        f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core {'.'.join(map(str, MINIMUM_VERSION))} or "
+        f"later, and this is {release.__version__}. Upgrade with: pip install --upgrade ansible-core"
+    )
+
+from ansible._internal._datatag._tags import Origin  # noqa: E402 - missing in unsupported versions
+from ansible._internal._task import TaskContext  # noqa: E402
+from ansible.template import trust_as_template  # noqa: E402
+
+__all__ = ["TaskVariableSource", "origin", "position", "trust_as_template"]
+
+
+def position(value):
+    """Return (path, line, column) of a value's definition. Each is None if it is unknown."""
+    tag = Origin.get_tag(value)
+    return (tag.path, tag.line_num, tag.col_num) if tag else (None, None, None)
+
+
+def origin(*values):
+    """Return "path:line" for the first value whose definition is known, or ""."""
+    for tag in map(Origin.get_tag, values):
+        if tag and tag.path:
+            path = os.path.relpath(tag.path)
+            path = tag.path if path.startswith("..") else path
+            return f"{path}:{tag.line_num}" if tag.line_num else path
+        if tag:
+            return tag.description or ""
+    return ""
+
+
+class TaskVariableSource:
+    """Unevaluated variables of any host, as the running task would receive them on that host.
+
+    `hostvars` cannot provide these, because it omits play, role and task variables. Outside a worker process (in the
+    condition of a `meta` task), only the current host has them.
+    """
+
+    def __init__(self, templar, task_vars):
+        self.current, self._templar = task_vars, templar
+        self._manager = task_vars["hostvars"]._variable_manager
+        context = TaskContext.current(optional=True)
+        self._task = context.task if context else None
+        self._play = self._task.get_play() if self._task else None
+
+    @property
+    def strategy(self):
+        return self._play.strategy if self._play else ""
+
+    def list_targets(self):
+        """Return the hosts that the play's pattern matches, regardless of --limit and serial."""
+        if not self.current.get("ansible_limit") or not self._play:
+            return self.current["ansible_play_hosts_all"]
+        hosts = self._manager._inventory.get_hosts(self._play.hosts, ignore_limits=True, ignore_restrictions=True)
+        return [host.name for host in hosts]
+
+    def get_task_variables(self, name):
+        if name == self.current["inventory_hostname"]:
+            return self.current
+        return self._manager.get_vars(
+            play=self._play,
+            host=self._manager._inventory.get_host(name),
+            task=self._task,
+            _hosts=self.current["ansible_play_batch"],
+            _hosts_all=self.current["ansible_play_hosts_all"],
+        )
+
+    def get_inventory_variables(self, name):
+        """Return what `hostvars` contains: inventory variables, facts, registered results and extra variables."""
+        return self.current["hostvars"].raw_get(name)
+
+    def get_registers(self, name):
+        """Return a host's registered results and the variables from set_fact."""
+        return self._manager._nonpersistent_fact_cache.get(name, {})
+
+    def create_evaluator(self, variables):
+        """Return a function that evaluates the templates in a value and decrypts vault strings."""
+        return self._templar.copy_with_new_env(available_variables=variables).template

@@ -1,0 +1,108 @@
+"""The base of each role's model, which derives the desired state of one host from its variables.
+
+A model is pure Python over a hostvars.HostVariables. Tasks read it through the lookup cistern.core.spec.
+"""
+
+import functools
+import hashlib
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.validation import check_type_list
+from ansible.module_utils.parsing.convert_bool import boolean
+
+PROGRAMS = Path(__file__).resolve().parents[2] / "module_utils"
+_ELECTION_MODULES = (
+    *(f"redis/{name}.py" for name in ("__init__", "contract", "election", "local_client", "login", "trust")),
+    *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
+)
+_HOST_MODULES = ("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py")
+# The modules that each program imports from outside its own package.
+PROGRAM_IMPORTS = {
+    "cache": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/resp.py"),
+    "backup": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/value.py", "citus/__init__.py", "citus/client.py"),
+    "redis/start_guard": (
+        *(f"host/{name}.py" for name in ("atomic", "endpoint", "folders", "secrets")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "login", "resp", "trust")),
+        *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
+        *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
+    ),
+    "monitoring": (
+        *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py"),
+        *("redis/__init__.py", "redis/holes.py"),
+    ),
+}
+
+
+class Model:
+    """Subclasses derive values as properties. `model["redis_port"]` reads a variable of the host."""
+
+    def __init__(self, variables):
+        self.variables, self.host = variables, variables["inventory_hostname"]
+        self.inventory = variables["hostvars"]
+
+    def __getitem__(self, name):
+        return self.variables[name]
+
+    @property
+    def groups(self):
+        return self.inventory.groups
+
+    @property
+    def confirmations(self):
+        """The targets for which the operator accepts a risk of data loss."""
+        return check_type_list(self.variables.get("cistern_confirm") or [])
+
+    def is_enabled(self, name):
+        """Return a boolean variable, which is a string if it comes from -e or an INI inventory. Unset is false."""
+        return boolean(self.variables.get(name) or False, strict=False)
+
+    def get_result(self, register, host=None):
+        """Return a registered result of this or another host, or {}."""
+        return self.inventory.get_result(host or self.host, register)
+
+    def collect_results(self, register):
+        """Return {host: result} for the hosts of the play that have registered it."""
+        results = {host: self.get_result(register, host) for host in self["ansible_play_hosts_all"]}
+        return {host: result for host, result in results.items() if result}
+
+    def require_result(self, register):
+        """Return the result of a task that must have run, or raise AnsibleError."""
+        result = self.get_result(register)
+        if not result or result.get("skipped"):
+            raise AnsibleError(
+                f"[ROLE_TASKS_SKIPPED] The role's first tasks, which validate and inspect {self.host}, did not run. "
+                "Do not use --start-at-task or --skip-tags always: select tasks with --tags. To apply the role to "
+                "some hosts of a play, use include_role with `when`."
+            )
+        return result
+
+
+def managed_file(path, mode="0644", owner="root", group=None, **options):
+    """Return a file for rendering.rendered(). The group defaults to the owner.
+
+    `options` are `template` and `vars`, `source` or `content`, and those of the modules, such as `absent`.
+    Without `template`, `source` and `content`, the entry describes a directory.
+    """
+    return {"path": path, "owner": owner, "group": group or owner, "mode": mode, **options}
+
+
+@functools.cache
+def program_files(directory, package):
+    """Return the files that install a package of module_utils, with its imports, in a directory of the host.
+
+    Do not put that directory on sys.path: its `redis` package would hide redis-py.
+    """
+    files = [*sorted(PROGRAMS.glob(f"{package}/**/*.py")), *(PROGRAMS / name for name in PROGRAM_IMPORTS[package])]
+    return [managed_file(f"{directory}/{file.relative_to(PROGRAMS)}", source=str(file)) for file in files]
+
+
+def program_release(directory, sources):
+    """Return {path, files} that install controller files and directories in a subdirectory named by their hash."""
+    files = {}
+    for source in map(Path, sources):
+        below = sorted(path for path in source.rglob("*") if path.is_file() and path.parent.name != "__pycache__")
+        files.update({path.relative_to(source.parent): path for path in below or [source]})
+    text = "".join(f"{name}\0{path.read_text(encoding='utf-8')}\0" for name, path in files.items())
+    release = f"{directory}/{hashlib.sha256(text.encode()).hexdigest()[:12]}"
+    return {"path": release, "files": [managed_file(f"{release}/{name}", source=str(at)) for name, at in files.items()]}
