@@ -27,7 +27,6 @@ sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "collections")]
 
 import instances  # noqa: E402 - the line above makes both found
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402 - as above
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files  # noqa: E402 - as above
 
 INVENTORY = ROOT / "molecule/cache/inventory.yml"
 SHAPES = {"user_profile:%d": 1800, "message:%d": 300, "user_messages:%d:50:0": 300, "unread_count:%d": 300}
@@ -167,9 +166,7 @@ def rounds(walker, clients, told):
 
 
 def policy():
-    derived = role_files.derived("cache")
-    baseline = {name: derived[f"__{name}_baseline"] for name in cache_policy.LAYERS}
-    return cache_policy.resolved("cache", {}, baseline)
+    return cache_policy.resolved("cache", {}, cache_policy.BASELINE)
 
 
 def usec(values, share=None):

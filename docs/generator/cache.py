@@ -19,9 +19,9 @@ The rules of the baseline, by event. `*` matches anything.
 
 
 def families():
-    derived = load("roles/cache/vars/main/baseline.yml")
-    ttls, events = derived["__cache_ttls_baseline"], derived["__cache_events_baseline"]
-    found = derived["__cache_families_baseline"]
+    baseline = load("plugins/plugin_utils/cache/data/baseline.yml")
+    ttls, events = baseline["cache_ttls"], baseline["cache_events"]
+    found = baseline["cache_families"]
     rows = [
         (
             f"`{name}`",

@@ -26,11 +26,9 @@ class ActionModule(InventoryCheck):
 
     def validate(self):
         names = self.vars["groups"].get("redis", [])
-        derived = role_files.derived("cache")
-        baseline = {name: derived[f"__{name}_baseline"] for name in cache_policy.LAYERS}
         hosts = [host for host in (self._host(name) for name in names) if host.deployment]
         cluster = self._cluster()
-        policies, errors = cache_policy.check(hosts, role_files.options("cache"), baseline, cluster)
+        policies, errors = cache_policy.check(hosts, role_files.options("cache"), cache_policy.BASELINE, cluster)
         errors = errors or [text for policy in policies.values() for text in _absent(policy)]
         return (
             errors,

@@ -148,8 +148,7 @@ class ActionModule(InventoryCheck):
 
     def _families(self, names):
         """Return {deployment, family, ttl} of each key family; what is wrong with them is told by cache_check."""
-        derived = role_files.derived("cache")
-        baseline = {layer: derived[f"__{layer}_baseline"] for layer in cache_policy.LAYERS}
+        baseline = cache_policy.BASELINE
         hosts = [
             cache_policy.Host(
                 name=name,

@@ -2,10 +2,6 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 
-# What the program that fills asks a server; what it may write is in the families that are filled.
-COMMANDS = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
-SLOTS = "+cluster|nodes"
-
 
 def cache_warmed(families, data=None):
     """Return the families that are warmed; with `data`, each of a file has the path where that lies on its host."""
@@ -32,12 +28,9 @@ def cache_warm_rules(declared, divided=False):
 
     `divided` says whether its server has the keys of some slots alone, which the program asks for then.
     """
-    if not declared:
-        return ""
     from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights
 
-    keys = rights.keys(cache_warmed(rights.families(declared)))
-    return " ".join([*keys, COMMANDS, *([SLOTS] if divided else [])]) if keys else ""
+    return rights.of_warming(declared, divided)
 
 
 def cache_warm_request(policies, deployment, names):

@@ -7,7 +7,6 @@ from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 # Shards are copied at one moment, and a large one takes its time.
 APART_SECONDS = 600
@@ -21,9 +20,7 @@ def redis_restore_families(names, declared):
     from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
     from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 
-    derived = role_files.derived("cache")
-    baseline = {name: derived[f"__{name}_baseline"] for name in cache_policy.LAYERS}
-    known = cache_policy.resolved("", {"cache_families": declared or {}}, baseline)["families"]
+    known = cache_policy.resolve_families(declared)
     words = [name.strip() for name in str(names or "").split(",") if name.strip()]
     found: dict = {"only": [], "without": [], "errors": []}
     for word in words:

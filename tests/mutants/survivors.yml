@@ -237,7 +237,7 @@
   line: 'seconds, changes = (_number(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True))'
   mistake: True is False
   reason: A line that does not have two arguments was refused before.
-- file: roles/cache/vars/main/baseline.yml
+- file: plugins/plugin_utils/cache/data/baseline.yml
   line: 'jitter: 10'
   mistake: 10 is 11
   reason: How far the ends of keys are spread is a choice, nothing depends on the number; that they are is held by tests of warming.

@@ -12,7 +12,6 @@ from unittest import mock
 from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
 from ansible_collections.cistern.core.plugins.filter.cache_warm import cache_warm_files, cache_warm_request
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation, policy, report
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 
 def _connection(server):
@@ -24,8 +23,7 @@ class LocalCache:
 
     def __init__(self, servers, families=None):
         self.servers = servers
-        baseline = {name: role_files.derived("cache")[f"__{name}_baseline"] for name in policy.LAYERS}
-        self.policy = policy.resolved("cache", {"cache_families": families or {}}, baseline)
+        self.policy = policy.resolved("cache", {"cache_families": families or {}}, policy.BASELINE)
 
     def invalidate(self, check=False, **variables):
         """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""

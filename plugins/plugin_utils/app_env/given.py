@@ -7,6 +7,26 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars impor
 LAST = "__app_env_restarted"
 
 
+def check_delivery(inventory, deployments=None):
+    """Return {missing, restarted} for the application hosts, or for those that use one of these Redis deployments.
+
+    `missing` lists the hosts that have not received their .env file in this run. `restarted` is true if every
+    application was restarted after it received the file. `inventory` is a hostvars.Inventory.
+    """
+    hosts = inventory.groups["app"]
+    if deployments is not None:
+        # An application that names no deployment uses the only one.
+        names = {"", *deployments}
+        hosts = [host for host in hosts if (inventory[host]["app_env_deployment"] or "") in names]
+    results = {host: inventory.get_result(host, LAST) for host in hosts}
+    return {
+        "missing": [
+            host for host, last in results.items() if not last or last.get("failed") or last.get("unreachable")
+        ],
+        "restarted": bool(hosts) and all(last.get("rc") == 0 for last in results.values()),
+    }
+
+
 def given(hosts, hostvars, deployments=None):
     """Return {missing, restarted} of application hosts, of those alone that use one of the deployments, if given."""
     # one that names none uses the only one there is

@@ -6,17 +6,21 @@ A policy is {deployment, ttls, events, families}, as docs/cache.md describes it;
 import itertools
 import re
 import typing
+from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern, overlap
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 
 # Variables that lay keys over the baseline; those of one deployment are the same on all of its hosts.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
+# {layer: {name: default}}
+BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
 TYPES = ("string", "hash", "list", "set", "zset", "stream", "any")
 KEYS = {
     "description": "text",
@@ -109,6 +113,16 @@ def resolved(deployment, values, baseline):
         if isinstance(rules, dict):
             families[name]["invalidated_by"] = {event: rules[event] for event in rules if event not in gone}
     return {"deployment": deployment, "ttls": ttls, "events": _present(merged["cache_events"]), "families": families}
+
+
+def resolve_families(declared):
+    """Return {name: family} for a value of cache_families, merged with the baseline. Null returns the baseline."""
+    return resolved("", {"cache_families": declared}, BASELINE)["families"]
+
+
+def select_warmed(families):
+    """Return the families that have a `warm` key."""
+    return {name: family for name, family in families.items() if family["warm"]}
 
 
 def _mapping(value):

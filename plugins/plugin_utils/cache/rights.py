@@ -3,7 +3,6 @@
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 # The commands of each type. Those of all types and no others are for a family of any: @read has SCAN, which tells the
 # names of all keys.
@@ -20,15 +19,7 @@ TYPES = {
 KEYS = "+del +unlink +exists +touch +type +ttl +pttl +expire +expireat +pexpire +pexpireat +persist"
 CONNECTION = "+@connection +@transaction"
 HEALTH = "-@dangerous +info"
-
-
-def families(declared):
-    """Return the families that the variable `cache_families` makes of the baseline, none of null."""
-    if declared is None:
-        return {}
-    derived = role_files.derived("cache")
-    baseline = {name: derived[f"__{name}_baseline"] for name in cache_policy.LAYERS}
-    return cache_policy.resolved("", {"cache_families": declared}, baseline)["families"]
+WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
 
 
 def keys(of_families):
@@ -41,8 +32,17 @@ def of_application(declared, divided):
 
     `divided` says whether each server has the keys of some slots alone.
     """
-    known = families(declared)
+    known = {} if declared is None else cache_policy.resolve_families(declared)
     of_families = {family["type"] for family in known.values()}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if of_families & {kind, "any"})
     rules = [*keys(known), CONNECTION, KEYS, *types, HEALTH, *([redis_commands.CLIENTS_OF_CLUSTER] if divided else [])]
     return " ".join(rules) if known else ""
+
+
+def of_warming(declared, divided):
+    """Return the ACL rules of the user that warms the cache, or "" if no family is warmed.
+
+    `declared` is cache_families. `divided` is true in Redis Cluster, where the user must also read the slot map.
+    """
+    patterns = keys(cache_policy.select_warmed(cache_policy.resolve_families(declared))) if declared else []
+    return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""

@@ -1,5 +1,5 @@
 ---
-# What meta/argument_specs.yml says of each variable holds; the guide's baseline is in vars/main/baseline.yml.
+# Documented in meta/argument_specs.yml. The default policy is in plugins/plugin_utils/cache/data/baseline.yml.
 cache_families: {}
 cache_ttls: {}
 cache_events: {}

@@ -13,13 +13,11 @@ from ansible_collections.cistern.core.plugins.module_utils.cache import invalida
 from ansible_collections.cistern.core.plugins.modules import cache_invalidate
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from case_files import Cases
 from messages import Message, expected, messages_in
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
-DERIVED = role_files.derived("cache")
-BASELINE = {name: DERIVED[f"__{name}_baseline"] for name in cache_policy.LAYERS}
+BASELINE = cache_policy.BASELINE
 POLICY = cache_policy.resolved("cache", {}, BASELINE)
 
 

@@ -16,8 +16,7 @@ from messages import expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
-DERIVED = role_files.derived("cache")
-BASELINE = {name: DERIVED[f"__{name}_baseline"] for name in cache_policy.LAYERS}
+BASELINE = cache_policy.BASELINE
 
 
 def hosts_of(case):

@@ -1,11 +1,11 @@
 """What the user of an application may do with its cache."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy, rights
 
 
 def test_an_application_may_use_the_types_of_its_families():
     text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
-    of_the_guide = dict.fromkeys(rights.families({}))
+    of_the_guide = dict.fromkeys(policy.resolve_families({}))
     rules = rights.of_application({**of_the_guide, "a": text, "b": hashes}, divided=False).split()
     assert [rule for rule in rules if rule[0] == "~"] == ["~a:*", "~b:{*}"]
     assert "+@string" in rules and "+@hash" in rules and "+@list" not in rules and "+@read" not in rules

@@ -1,25 +1,24 @@
 ---
-# What the guide says of the cache: the baseline that cache_families, cache_ttls and cache_events are laid over.
+# The default cache policy, from the guide. The variables of the same names override its entries.
 
-# -- how long a key lives, by the name that the application knows it by (seconds)
-__cache_ttls_baseline:
+# TTLs in seconds, by their names in the application's .env file.
+cache_ttls:
   CACHE_DEFAULT_TTL: 3600
   CACHE_USER_TTL: 1800
   CACHE_MESSAGE_TTL: 300
   CACHE_CONVERSATION_TTL: 600
 
-# -- what happens to the data, and what is told of it. user1 is who sent a message, user2 is who got it.
-__cache_events_baseline:
+# Events and their arguments. user1 is the sender of a message and user2 is its recipient.
+cache_events:
   user_updated: [user_id, username, email]
   user_deleted: [user_id, username, email]
   message_sent: [user1, user2]
   message_updated: [message_id, user1, user2]
   message_deleted: [message_id, user1, user2]
-  # the guide has no event for it, and a counter that is stale after reading is the first thing that a user sees
+  # Not in the guide. Without it, the unread counter is stale after a user reads the messages.
   messages_read: [user_id]
 
-# -- the families: one line of the application's keys each
-__cache_families_baseline:
+cache_families:
   user_profile:
     description: User profile data
     key: user_profile:{user_id}
