@@ -33,6 +33,12 @@ def of_server(authority, deployment, server, names, rotate=False, signed="", cli
     }
 
 
+def to_settings(certificate):
+    """Return the directives that name the files of a result of of_server()."""
+    files = {"tls-cert-file": "certificate", "tls-key-file": "key", "tls-ca-cert-file": "ca"}
+    return {directive: certificate[key] for directive, key in files.items()}
+
+
 def problems(instance):
     """Yield what is wrong with names of an instance, and with the certificate that somebody else has issued for it."""
     if instance.tls() == "off":

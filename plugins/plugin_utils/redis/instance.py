@@ -14,6 +14,16 @@ BUS = 10000
 # So far above the plain port is the one with TLS, where nothing else is written.
 TLS = 1000
 LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
+SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.conf"
+
+
+def service_name(instance):
+    """Return the name that the package uses for an instance's configuration file and runtime directory."""
+    return f"redis-{instance}" if instance else "redis"
+
+
+def unit_name(instance):
+    return f"redis-server@{instance}.service" if instance else "redis-server.service"
 
 
 def read(inventory, name, facts=None, observed=None):

@@ -27,6 +27,11 @@ def baselines():
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
 
+def merge_monitor_settings(settings):
+    """Return the settings of a Sentinel monitor, given redis_sentinel_config."""
+    return {**role_files.derived("redis")["__redis_monitor_baseline"], **settings}
+
+
 @functools.cache
 def immutable():
     """Return {series: directives that this series takes only at its start}."""
@@ -50,4 +55,4 @@ def aliases():
 
 
 # Ansible imports an action before it forks the workers that run it: what is read here, none of them reads anew.
-immutable(), options(), since()
+immutable(), options(), since(), baselines()

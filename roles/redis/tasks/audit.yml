@@ -1,23 +1,23 @@
 ---
 # The verb of playbooks/redis_audit.yml.
 
-- name: Audit | Validate the inventory
+- name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Audit | Look at users, refusals and commands
+- name: Look at users, refusals and commands
   cistern.core.redis_audit:
     addresses: "{{ redis_bind }}"
-    port: "{{ __redis_own_port }}"
+    port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
-    rules: "{{ cache_families | default({}) | cistern.core.redis_cache_rules(__redis_mode.has_slots) }}"
+    rules: "{{ lookup('cistern.core.spec', 'redis.application_rules') }}"
   register: __redis_audited
   # one that does not answer is named as silent
   ignore_errors: true
   ignore_unreachable: true
   tags: [redis, redis_audit]
 
-- name: Audit | Report
+- name: Report
   cistern.core.redis_audit_report:
     deployments: "{{ __redis_check.deployments }}"
     audited: __redis_audited

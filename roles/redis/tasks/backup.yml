@@ -1,44 +1,25 @@
 ---
-# Backups of an instance: installed where they are declared, taken away where they are not any more; one at once where an
-# operator asks for it. What a name means is in vars/main/backup.yml.
+# The entry point of playbooks/redis_backup.yml: converges the backup jobs alone, and takes a backup on request.
 
-- name: Backup | Validate the inventory
+- name: Validate the variables
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Backup | Validate the request
+- name: Validate the request
   ansible.builtin.assert:
-    that: __redis_backup_now_error == ''
-    fail_msg: "{{ __redis_backup_now_error }}. No host was touched."
+    that: __redis_errors == []
+    fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."
     quiet: true
+  vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.backup_errors') }}"}
   run_once: true
   when: redis_backup_now is defined
   tags: [always]
 
-# it costs no worker, where each task that is skipped costs one a host
-- name: Backup | Skip hosts without backups, and deployments with a failed member
-  ansible.builtin.meta: end_role
-  when: not __redis_backup_is_needed or (__redis_due is defined and __redis_is_halted)
+- name: Converge the backup jobs
+  ansible.builtin.import_tasks: backup_jobs.yml
   tags: [redis, redis_backup]
 
-- name: Backup | Install programs, secrets and units
-  cistern.core.systemd_units:
-    service: dict(__redis_backup_units_args, waits=true)
-  register: __redis_backup_installed
-  tags: [redis, redis_backup]
-
-- name: Backup | Install the packages, then programs, secrets and units
-  ansible.builtin.include_tasks:
-    file: backup_install.yml
-    apply:
-      tags: [redis, redis_backup]
-  when: __redis_backup_installed.missing != []
-  tags: [redis, redis_backup]
-
-- name: Backup | Take one now
-  ansible.builtin.include_tasks:
-    file: backup_now.yml
-    apply:
-      tags: [redis, redis_backup]
+- name: Take a backup now
+  ansible.builtin.include_tasks: {file: backup_now.yml, apply: {tags: [redis, redis_backup]}}
   when: redis_backup_now is defined
   tags: [redis, redis_backup]

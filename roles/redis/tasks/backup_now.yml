@@ -1,26 +1,26 @@
 ---
 # A backup at once: each instance of the deployment is asked, and the one that has the turn takes it.
 
-- name: Backup | Lock the deployment
+- name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: ["{{ redis_backup_now }}"]
 
-- name: Backup | Note the moment that the shards of a cluster have in common
+- name: Note the moment that the shards of a cluster have in common
   ansible.builtin.set_fact:
     __redis_backup_moment: "{{ now().timestamp() | int }}"
   run_once: true
 
-- name: Backup | Take one where the instance is elected
+- name: Take one where the instance is elected
   cistern.core.redis_backup:
-    unit: "{{ __redis_backup_unit }}@now.service"
-    result: "/var/lib/cistern/redis-backup/{{ __redis_name }}/now.json"
-    moment: "{{ __redis_backup_moment if __redis_mode.has_slots else omit }}"
+    unit: "{{ __redis_backup.unit }}@now.service"
+    result: "{{ __redis_backup.state }}/now.json"
+    moment: "{{ __redis_backup_moment if __redis_server.is_cluster else omit }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_backup_taken
-  when: redis_deployment == redis_backup_now and __redis_is_backed_up
+  when: redis_deployment == redis_backup_now and redis_backup | default({}, true) != {}
 
-- name: Backup | Fail where nobody took one
+- name: Fail where nobody took one
   ansible.builtin.assert:
     that: >-
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.took', 'defined')
@@ -31,7 +31,7 @@
     quiet: true
   run_once: true
 
-- name: Backup | Fail where a shard was not copied
+- name: Fail where a shard was not copied
   ansible.builtin.assert:
     that: >-
       ansible_check_mode or ansible_play_hosts_all | map('extract', hostvars) | selectattr('__redis_backup_taken.snapshot.id', 'defined')
@@ -40,4 +40,4 @@
       [BACKUP_INCOMPLETE] The backup of {{ redis_backup_now }} is not whole, because a shard was not copied; what each instance says stands above. A
       restore takes the newest that is whole.
     quiet: true
-  when: redis_deployment == redis_backup_now and __redis_mode.has_slots and __redis_deployment.nodes[0].host == inventory_hostname
+  when: redis_deployment == redis_backup_now and __redis_server.is_cluster and __redis_server.deployment.nodes[0].host == inventory_hostname

@@ -1,55 +1,41 @@
 ---
-# Included where a server or a Sentinel is due a certificate: why, of which CA, for which names and deployments, its vars say
-# (__redis_issued). Or where the machine trusts others than it should, and nothing answers.
-# The module that converges it puts the certificate in place.
+# Issues the certificates described by __redis_tls, for an instance or a Sentinel. The server's module installs its certificate.
 
-- name: Certificates | Make the CA of the deployment
+- name: Create the CA of the deployment
   ansible.builtin.include_role:
     name: certificates
     tasks_from: authority
     rolespec_validate: false
-    apply:
-      become: false
-      delegate_to: localhost
-      # hosts of one deployment find it made
-      throttle: 1
+    # The hosts of a deployment share the CA.
+    apply: {become: false, delegate_to: localhost, throttle: 1}
   vars:
-    certificates_authority: "{{ __redis_issued.authority }}"
-  when: not (__redis_issued.authority.dir ~ '/ca.crt') is file and not ansible_check_mode
+    certificates_authority: "{{ __redis_tls.authority }}"
+  when: not (__redis_tls.authority.dir ~ '/ca.crt') is file and not ansible_check_mode
 
-# one that joins asks the others who is primary before it starts
-- name: Certificates | Trust the deployment
+# A new member needs these to query its peers before it starts.
+- name: Install the trusted CAs
   cistern.core.managed_files:
-    files: "{{ __redis_issued.of | map('cistern.core.redis_tls_files', __redis_issued.authority) | flatten }}"
+    files: "{{ __redis_tls.trust_files }}"
   when: not ansible_check_mode
 
-- name: Certificates | Take the key of a certificate that comes from somebody else
-  ansible.builtin.include_role:
-    name: certificates
-    tasks_from: issued
-    rolespec_validate: false
+- name: Install the key of an externally issued certificate
+  ansible.builtin.include_role: {name: certificates, tasks_from: issued, rolespec_validate: false}
   vars:
-    certificates_authority: "{{ __redis_issued.authority }}"
-    certificates_server: "{{ dict(__redis_issued.server, owner='redis') }}"
-  when: __redis_issued.why != '' and __redis_issued.server.issued and not ansible_check_mode
+    certificates_authority: "{{ __redis_tls.authority }}"
+    certificates_server: "{{ __redis_tls.server }}"
+  when: __redis_tls.reason != '' and __redis_tls.server.issued and not ansible_check_mode
 
-# the register of what was signed is that of the server, which comes last
-- name: Certificates | Give the programs of the machine one to show
-  ansible.builtin.include_role:
-    name: certificates
-    tasks_from: client
-    rolespec_validate: false
+- name: Issue the client certificate of the programs on the machine
+  ansible.builtin.include_role: {name: certificates, tasks_from: client, rolespec_validate: false}
   vars:
-    certificates_authority: "{{ __redis_issued.authority }}"
-    certificates_server: "{{ __redis_shown_by_programs }}"
-  when: __redis_issued.client != '' and not ansible_check_mode
+    certificates_authority: "{{ __redis_tls.authority }}"
+    certificates_server: "{{ __redis_tls.client }}"
+  when: __redis_tls.client_reason != '' and not ansible_check_mode
 
-- name: Certificates | Issue the certificate
-  ansible.builtin.include_role:
-    name: certificates
-    tasks_from: certificate
-    rolespec_validate: false
+# This comes last, because the server's module reads the most recently signed certificate.
+- name: Issue the server certificate
+  ansible.builtin.include_role: {name: certificates, tasks_from: certificate, rolespec_validate: false}
   vars:
-    certificates_authority: "{{ __redis_issued.authority }}"
-    certificates_server: "{{ dict(__redis_issued.server, owner='redis', common_name=inventory_hostname[:64], days=redis_certificate_days) }}"
-  when: __redis_issued.why != '' and not __redis_issued.server.issued and not ansible_check_mode
+    certificates_authority: "{{ __redis_tls.authority }}"
+    certificates_server: "{{ __redis_tls.server }}"
+  when: __redis_tls.reason != '' and not __redis_tls.server.issued and not ansible_check_mode

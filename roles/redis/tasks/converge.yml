@@ -1,41 +1,41 @@
 ---
-# What becomes of an instance that differs, or of whose deployment another does. It goes by what tasks/observe.yml found.
+# Runs on every instance of a deployment or machine in which one instance needs changes.
 
+# One instance installs the packages for its machine.
 - name: Install the packages
-  ansible.builtin.import_tasks: install.yml
+  ansible.builtin.include_tasks: {file: "{{ __redis_packages.tasks }}", apply: {tags: [redis, redis_install]}}
+  vars: {__redis_apt: "{{ __redis_packages }}", __redis_inspection: machine.yml}
+  when: __redis_packages.is_needed
   tags: [redis, redis_install]
 
-- name: Validate the package that came
-  ansible.builtin.include_tasks:
-    file: packages_judged.yml
-    apply:
-      tags: [redis, redis_install]
+- name: Check the new package for vulnerabilities
+  ansible.builtin.include_tasks: {file: packages_judged.yml, apply: {tags: [redis, redis_install]}}
   when: inventory_hostname in __redis_due.unjudged and not ansible_check_mode
   tags: [redis, redis_install]
 
-- name: Give the instance a certificate
-  ansible.builtin.include_tasks:
-    file: certificates.yml
-    apply:
-      tags: [redis, redis_configure]
-  vars:
-    __redis_issued:
-      why: "{{ __redis_certificate_why }}"
-      client: "{{ __redis_client_why }}"
-      of: ["{{ __redis_deployment }}"]
-      authority: "{{ __redis_authority }}"
-      server: "{{ __redis_certificate }}"
-  when: (__redis_certificate_why ~ __redis_client_why != '' or not __redis_trusts) and not __redis_is_halted
+- name: Issue the certificates of the instance
+  ansible.builtin.include_tasks: {file: certificates.yml, apply: {tags: [redis, redis_configure]}}
+  vars: {__redis_tls: "{{ __redis_certificates }}"}
+  when: __redis_certificates.is_needed
   tags: [redis, redis_configure]
 
-- name: Configure the instance
-  ansible.builtin.import_tasks: configure.yml
+- name: Move the primary to its new address before its replicas follow
+  cistern.core.redis_config:
+    phase: change
+    instance: "{{ __redis_instance }}"
+  when: inventory_hostname in __redis_due.due.moved_primaries.values() and not ansible_check_mode and __redis_rollout.configures
   tags: [redis, redis_configure]
 
-- name: Restart where a change needs it, and prove the deployment
-  ansible.builtin.include_tasks:
-    file: settle.yml
-    apply:
-      tags: [redis, redis_configure]
-  when: (__redis_is_linked or __redis_configured.pending | default([]) != []) and __redis_settles
+# The module inspects the server again at the end, and fails if any difference remains.
+- name: Configure Redis
+  cistern.core.redis_config:
+    phase: change
+    instance: "{{ __redis_instance }}"
+  register: __redis_configured
+  when: __redis_rollout.configures
+  tags: [redis, redis_configure]
+
+- name: Restart if necessary, and verify the connections
+  ansible.builtin.include_tasks: {file: settle.yml, apply: {tags: [redis, redis_configure]}}
+  when: __redis_rollout.settles
   tags: [redis, redis_configure]

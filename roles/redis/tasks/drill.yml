@@ -1,18 +1,19 @@
 ---
 # The verb of playbooks/redis_drill.yml: a restore into a deployment that is there for that alone.
 
-- name: Drill | Validate the request
+- name: Validate the request
   ansible.builtin.assert:
-    that: __redis_drill_error == ''
-    fail_msg: "{{ __redis_drill_error }}. No host was touched."
+    that: __redis_errors == []
+    fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."
     quiet: true
+  vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.drill_errors') }}"}
   run_once: true
   tags: [always]
 
-- name: Drill | Restore the newest backup
+- name: Restore the newest backup
   ansible.builtin.import_tasks: restore.yml
 
-- name: Drill | Report how long it took
+- name: Report how long it took
   ansible.builtin.debug:
     msg: >-
       [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_drill_source }} ({{ __redis_restored.snapshot['keys'] }} keys,

@@ -1,10 +1,10 @@
 ---
 # The last tasks of the role and of each operation.
 
-- name: Health | Check the deployment
+- name: Check the deployment
   ansible.builtin.import_tasks: verify.yml
 
-- name: Health | Report the result
+- name: Report the result
   cistern.core.health:
     strict: "{{ health_strict | default(false) }}"
   run_once: true

@@ -1,28 +1,32 @@
 ---
-# Observe, install and configure a Redis instance and the Sentinel of its machine, then check the deployment's health.
+# Provisions a Redis instance with its Sentinel, backups and firewall rules, then checks the deployment's health.
 
-- name: Validate the inventory, and observe the machines
+- name: Validate the firewall variables
+  ansible.builtin.include_role: {name: firewall, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
+  when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
+  run_once: true
+  tags: [always]
+
+- name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml
-  vars:
-    __redis_health: "{{ none if 'health' in ansible_skip_tags else health_strict | default(false) | bool }}"
   tags: [always]
 
-# it costs no worker, where each task that is skipped costs one a host
-- name: Leave where nothing differs
+# A skipped task costs a process per host, and a meta task costs none. One host stays to report the result.
+- name: Skip hosts without changes
   ansible.builtin.meta: end_role
-  when: inventory_hostname not in __redis_due.due.instances + __redis_due.due.sentinels + __redis_due.due.verify | list
+  when: inventory_hostname not in __redis_due.due.active + __redis_due.due.reached[-1:]
   tags: [always]
 
-- name: Lock the deployment
-  ansible.builtin.import_tasks: lock.yml
+# The included tasks have their own tags. These are repeated here for --list-tags.
+- name: Apply the changes
+  ansible.builtin.include_tasks: apply.yml
+  when: inventory_hostname in __redis_due.due.active
+  tags: [always, redis, redis_install, redis_configure, redis_sentinel, redis_backup]
 
-- name: Converge the instance
-  ansible.builtin.include_tasks: converge.yml
-  when: inventory_hostname in __redis_due.due.instances
-  tags: [always]
-
-- name: Converge the Sentinel
-  ansible.builtin.import_tasks: sentinel.yml
-
-- name: Check the health of the deployment
-  ansible.builtin.import_tasks: health.yml
+- name: Report the result
+  cistern.core.health:
+    strict: "{{ health_strict | default(false) }}"
+  when: not __cistern_in_site | default(false)
+  run_once: true
+  check_mode: false
+  tags: [always, health]

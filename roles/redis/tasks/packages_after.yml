@@ -1,43 +1,34 @@
 ---
-# Included where more is to be done than to install: in a check run, where the default instance must not start, where somebody
-# cares for the version that came, or where a hold is not as wanted.
-
-- name: Install | Report what a check run cannot know
+- name: Warn that package versions are unknown in check mode
   ansible.builtin.debug:
     msg: >-
-      [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: which versions of {{ __redis_wanted_packages | join(', ') }} come is not known yet:
-      {{ __redis_facts.unseen }}
-  when: ansible_check_mode and __redis_wanted_packages != [] and __redis_facts.unseen != ''
+      [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of {{ __redis_apt.missing | join(', ') }} are not known yet:
+      {{ __redis_apt.unknown_reason }}
+  when: ansible_check_mode and __redis_apt.missing != [] and __redis_apt.unknown_reason != ''
 
-- name: Install | Keep the packaged default instance from starting at boot where the inventory has none
+- name: Disable the package's default instance, which the inventory does not use
   ansible.builtin.systemd_service:
     name: redis-server.service
     enabled: false
-  when: >-
-    'redis-server' in __redis_wanted_packages and 'redis-server' not in __redis_facts.packages
-    and not __redis_machine.unnamed and not ansible_check_mode
+  when: __redis_apt.disables_default_instance and not ansible_check_mode
 
-# that apt has installed what it was told, it says itself
-- name: Install | Observe the machine again
-  ansible.builtin.include_tasks:
-    file: "{{ __redis_observe_again | default('machine.yml') }}"
-    apply:
-      tags: [redis, redis_install]
-  when: __redis_cares_for_version
+- name: Inspect the installed packages
+  ansible.builtin.include_tasks: {file: "{{ __redis_inspection }}", apply: {tags: [redis, redis_install]}}
+  when: __redis_apt.is_pinned
 
-- name: Install | Compare the pin with what came
+- name: Check that the pinned version is installed
   ansible.builtin.assert:
-    that: __redis_wanted_packages == []
+    that: __redis_apt.missing == []
     fail_msg: >-
-      [APT_VERSION_UNAVAILABLE] redis_version is {{ redis_version }}, and no source of {{ inventory_hostname }} offers it; installed is
-      {{ __redis_facts.packages['redis-server'].version | default('nothing') }}. Write a version that the repository has.
+      [APT_VERSION_UNAVAILABLE] redis_version is {{ redis_version }}, and no repository of {{ inventory_hostname }} offers it (installed:
+      {{ __redis_apt.installed_version }}). Choose a version that the repository has.
     quiet: true
-  when: __redis_cares_for_version and not ansible_check_mode
+  when: __redis_apt.is_pinned and not ansible_check_mode
 
-- name: Install | Hold the packages at this version
+- name: Hold or release the packages
   ansible.builtin.dpkg_selections:
     name: "{{ __redis_package }}"
     selection: "{{ 'hold' if redis_package_hold | bool else 'install' }}"
-  loop: "{{ __redis_wrongly_held }}"
+  loop: "{{ __redis_apt.wrongly_held }}"
   loop_control:
     loop_var: __redis_package

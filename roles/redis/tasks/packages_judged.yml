@@ -1,13 +1,15 @@
 ---
-# Included where a server starts for the first time, with TLS, and nobody could know before which package would come.
+# Runs before a server's first start with TLS, if the package version was unknown before the installation.
 
-- name: Install | Observe the package that came
+- name: Inspect the installed package
   ansible.builtin.import_tasks: machine.yml
 
-- name: Install | Refuse TLS where that package would open the server to everybody
+- name: Refuse TLS if the package has a TLS vulnerability
   ansible.builtin.assert:
-    that: __redis_opened_by_tls == ''
+    that: __redis_vulnerability == ''
     fail_msg: >-
-      [TLS_VULNERABLE_REDIS] redis_tls: {{ __redis_opened_by_tls }}; write redis_tls: off, or a redis_package_source that has a newer one. The package is
-      installed, and its server was not started.
+      [TLS_VULNERABLE_REDIS] redis_tls: {{ __redis_vulnerability }}; set redis_tls: off, or use a redis_package_source with a newer version.
+      The package is installed, but the server was not started.
     quiet: true
+  vars:
+    __redis_vulnerability: "{{ lookup('cistern.core.spec', 'redis.tls_vulnerability') }}"

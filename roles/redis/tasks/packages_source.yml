@@ -1,18 +1,18 @@
 ---
-# Included in place of packages.yml where a file of apt differs: the source, its key or the pin.
+# Replaces packages.yml if the repository, its key or the version pin differs.
 
-- name: Install | Fetch the key of the repository
+- name: Download the repository's signing key
   ansible.builtin.get_url:
-    url: "{{ __redis_repository.key }}"
-    dest: "{{ __redis_key_path }}"
+    url: "{{ __redis_apt.key.url }}"
+    dest: "{{ __redis_apt.key.path }}"
     owner: root
     group: root
     mode: '0644'
-  when: __redis_has_source and not __redis_has_local_key
+  when: __redis_apt.key.url != ''
 
-- name: Install | Write the repository, its key and the pin
+- name: Configure the repository and the version pin
   cistern.core.managed_files:
-    files: __redis_apt_files + (__redis_key_files if __redis_has_local_key else [])
+    files: "{{ __redis_apt.files }}"
 
-- name: Install | Install the packages
+- name: Install the packages
   ansible.builtin.import_tasks: packages.yml

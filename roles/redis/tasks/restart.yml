@@ -1,20 +1,16 @@
 ---
-# Rolling: in each batch one instance of a deployment, replicas first, its primary last. The module waits before and after
-# until the deployment is in line, and hands the part of a primary over before it restarts it.
+# Each batch has one instance of each deployment, and primaries come last. The module waits for the deployment to be healthy
+# before and after each restart, and switches over before it restarts a primary.
 
-- name: Restart | Restart one instance of each deployment at a time
-  ansible.builtin.include_tasks:
-    file: restart_batch.yml
-    apply:
-      tags: [redis, redis_configure]
-  loop: "{{ __redis_batches.values() | unique | sort }}"
+- name: Restart one instance of each deployment at a time
+  ansible.builtin.include_tasks: {file: restart_batch.yml, apply: {tags: [redis, redis_configure]}}
+  loop: "{{ __redis_restart.batches }}"
   loop_control:
     loop_var: __redis_batch
-  when: __redis_batches | length > 0
 
-- name: Restart | Hand a shard over where one machine has got half of the primaries of a cluster
+- name: Spread the cluster's primaries over the machines
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_deployment }}"
+    cluster: "{{ __redis_server.deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
-  when: __redis_cluster_restarts and not ansible_check_mode and not __redis_is_halted
+  when: __redis_restart.balances_cluster and not ansible_check_mode

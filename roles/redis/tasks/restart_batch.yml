@@ -1,8 +1,8 @@
 ---
-- name: Restart | Restart the instance, or none after one of its deployment has failed
+- name: Restart Redis
   cistern.core.redis_config:
     phase: restart
-    force_restart: "{{ redis_restart is defined }}"
-    instance: __redis_instance_args
+    force_restart: "{{ __redis_forces_restart | default(false) }}"
+    instance: "{{ __redis_instance }}"
   register: __redis_restarted
-  when: __redis_batches[inventory_hostname] | default(-1) == __redis_batch and not __redis_is_halted
+  when: __redis_restart.batch == __redis_batch

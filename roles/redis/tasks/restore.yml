@@ -1,78 +1,74 @@
 ---
 # The verb of playbooks/redis_restore.yml: each instance of the deployment is asked at once, and the primary among them is
-# restored into. What a name means is in vars/main/backup.yml.
+# restored into.
 
-- name: Restore | Validate the inventory
+- name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   vars:
     __redis_validate_target: redis_restore
   tags: [always]
 
-- name: Restore | Validate the request
+- name: Validate the request
   ansible.builtin.assert:
-    that: __redis_restore_errors == []
-    fail_msg: "{{ __redis_restore_errors | join('\n') }}. No host was touched."
+    that: __redis_errors == []
+    fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."
     quiet: true
+  vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.restore_errors') }}"}
   run_once: true
   tags: [always]
 
-- name: Restore | Lock the deployment
+- name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: ["{{ redis_restore }}"]
   when: redis_restore_from | default('', true) != ''
 
-- name: Restore | Leave where the host is of another deployment
+- name: Leave where the host is of another deployment
   ansible.builtin.meta: end_role
   when: redis_deployment != redis_restore
   tags: [redis, redis_restore]
 
-- name: Restore | List the backups
+- name: List the backups
   ansible.builtin.import_tasks: restore_module.yml
   vars:
-    __redis_restore_action: List the backups
+    __redis_restore_action: list the backups
     __redis_restore_selector: ''
-  when: not __redis_restore_is_requested or __redis_restore_is_per_member
+  when: redis_restore_from | default('', true) == '' or __redis_restore.is_per_member
   tags: [redis, redis_restore]
 
-- name: Restore | Collect the listings of all members
+- name: Collect the listings of all members
   ansible.builtin.set_fact:
-    __redis_restore_listings: >-
-      {{ dict(__redis_restore_results | selectattr('1.snapshots', 'defined') | map('first')
-              | zip(__redis_restore_results | selectattr('1.snapshots', 'defined') | map(attribute='1.snapshots')))
-         if __redis_restore_is_per_member else none }}
+    __redis_restore_listings: "{{ __redis_restore.listings }}"
   tags: [redis, redis_restore]
 
-- name: Restore | Show the backups
+- name: Show the backups
   ansible.builtin.debug:
-    msg: "{{ (__redis_restore_listings or __redis_restored.snapshots) | cistern.core.redis_backup_lines }}"
+    msg: "{{ lookup('cistern.core.spec', 'redis.backup_listing') }}"
   when:
-    - not __redis_restore_is_requested
-    - not __redis_backup_is_shared or inventory_hostname == __redis_restore_members | select('in', ansible_play_hosts) | first
+    - redis_restore_from | default('', true) == ''
+    - __redis_restore.prints_listing
   tags: [redis, redis_restore]
 
-- name: Restore | Copy the backup to the primary
+- name: Copy the backup to the primary
   ansible.builtin.include_tasks:
     file: restore_transfer.yml
     apply:
       tags: [redis, redis_restore]
-  when: __redis_restore_is_requested and __redis_restore_is_per_member and not ansible_check_mode
+  when: redis_restore_from | default('', true) != '' and __redis_restore.is_per_member and not ansible_check_mode
   tags: [redis, redis_restore]
 
-- name: Restore | Restore the backup
-  when: __redis_restore_is_requested
+- name: Restore the backup
+  when: redis_restore_from | default('', true) != ''
   tags: [redis, redis_restore]
   block:
-    - name: Restore | Restore the backup
+    - name: Restore the backup
       ansible.builtin.import_tasks: restore_module.yml
 
-    # A host that has failed has already reported the real cause.
-    - name: Restore | Fail if no host has restored the backup
+    - name: Fail if no host has restored the backup
       ansible.builtin.assert:
-        that: __redis_restore_results | selectattr('1.acted', 'defined') | selectattr('1.acted') | list != []
-        fail_msg: "{{ __redis_restore_nobody }}"
+        that: __redis_restore.error == ''
+        fail_msg: "{{ __redis_restore.error }}"
         quiet: true
-      when: __redis_restore_members | difference(ansible_play_hosts) == []
       run_once: true
 
 - name: Check the health of the deployment

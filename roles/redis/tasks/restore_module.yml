@@ -1,18 +1,18 @@
 ---
 # Lists the backups if __redis_restore_selector is empty. Otherwise the primary, or the first node of a cluster, restores one.
 
-- name: Restore | {{ __redis_restore_action | default('Restore the backup') }}
+- name: Run the restore module to {{ __redis_restore_action | default('restore the backup') }}
   cistern.core.redis_restore:
-    deployment: "{{ __redis_restore_deployment }}"
-    unit: "{{ __redis_backup_unit }}"
-    state: "/var/lib/cistern/redis-backup/{{ __redis_name }}"
+    deployment: "{{ __redis_restore.deployment }}"
+    unit: "{{ __redis_restore.unit }}"
+    state: "{{ __redis_restore.state }}"
     backup: "{{ __redis_restore_selector | default(redis_restore_from) | default('') }}"
     listings: "{{ __redis_restore_listings | default(none) }}"
-    source: "{{ __redis_restore_source }}"
+    source: "{{ __redis_restore.source }}"
     series: "{{ redis_restore_source | default(redis_deployment, true) }}"
-    only: "{{ __redis_restore_chosen.only }}"
-    without: "{{ __redis_restore_chosen.without }}"
+    only: "{{ __redis_restore.only }}"
+    without: "{{ __redis_restore.without }}"
     password: "{{ redis_password }}"
-    sentinel_password: "{{ __redis_sentinel_password if __redis_is_replicated else '' }}"
+    sentinel_password: "{{ __redis_restore.sentinel_password }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_restored

@@ -1,24 +1,24 @@
 ---
 # Copies the selected backup from the member that has it to the primary, through the controller.
 
-- name: Restore | Note the backup units of each member
+- name: Note the backup units of each member
   ansible.builtin.set_fact:
-    __redis_transfer_job: {unit: "{{ __redis_backup_unit }}", state: "/var/lib/cistern/redis-backup/{{ __redis_name }}"}
+    __redis_transfer_job: {unit: "{{ __redis_backup.unit }}", state: "{{ __redis_backup.state }}"}
 
-- name: Restore | Select the backup and check the plan
+- name: Select the backup and check the plan
   ansible.builtin.import_tasks: restore_module.yml
   vars:
-    __redis_restore_action: Select the backup and check the plan
+    __redis_restore_action: select the backup and check the plan
   check_mode: true
 
-- name: Restore | Transfer the backup
+- name: Transfer the backup
   when: __redis_restored.transfer is defined
   vars:
     # Ansible evaluates delegate_to even on the hosts that skip the block.
     __redis_transfer: "{{ __redis_restored.transfer | default({'host': inventory_hostname}) }}"
   block:
     # A file of the login user lets fetch stream it. With become, fetch would hold it in memory.
-    - name: Restore | Create a temporary file on the member that has the backup
+    - name: Create a temporary file on the member that has the backup
       ansible.builtin.tempfile:
         path: /var/tmp
         prefix: cistern-restore-
@@ -26,7 +26,7 @@
       delegate_to: "{{ __redis_transfer.host }}"
       register: __redis_transfer_remote
 
-    - name: Restore | Export the backup
+    - name: Export the backup
       cistern.core.redis_backup_export:
         unit: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.unit }}"
         state: "{{ hostvars[__redis_transfer.host].__redis_transfer_job.state }}"
@@ -35,7 +35,7 @@
         dest: "{{ __redis_transfer_remote.path }}"
       delegate_to: "{{ __redis_transfer.host }}"
 
-    - name: Restore | Create a private directory on the controller
+    - name: Create a private directory on the controller
       ansible.builtin.tempfile:
         state: directory
         prefix: cistern-restore-
@@ -43,7 +43,7 @@
       delegate_to: localhost
       register: __redis_transfer_local
 
-    - name: Restore | Download the backup
+    - name: Download the backup
       ansible.builtin.fetch:
         src: "{{ __redis_transfer_remote.path }}"
         dest: "{{ __redis_transfer_local.path }}/dump.rdb"
@@ -51,7 +51,7 @@
       become: false
       delegate_to: "{{ __redis_transfer.host }}"
 
-    - name: Restore | Upload the backup to the primary
+    - name: Upload the backup to the primary
       ansible.builtin.copy:
         src: "{{ __redis_transfer_local.path }}/dump.rdb"
         dest: "{{ __redis_transfer.path }}"
@@ -59,7 +59,7 @@
         mode: '0600'
       diff: false
   always:
-    - name: Restore | Remove the copy on the controller
+    - name: Remove the copy on the controller
       ansible.builtin.file:
         path: "{{ __redis_transfer_local.path }}"
         state: absent
@@ -67,7 +67,7 @@
       delegate_to: localhost
       when: __redis_transfer_local.path is defined
 
-    - name: Restore | Remove the exported file
+    - name: Remove the exported file
       ansible.builtin.file:
         path: "{{ __redis_transfer_remote.path }}"
         state: absent

@@ -15,9 +15,7 @@
 - name: Restart the instances of the deployment
   ansible.builtin.import_tasks: restart.yml
   vars:
-    __redis_restarting: >-
-      {{ __redis_restart_deployment.nodes | map(attribute='host') | intersect(ansible_play_hosts_all) | list }}
-    __redis_restart_deployment: "{{ __redis_check.deployments[redis_restart] }}"
+    __redis_forces_restart: true
   tags: [redis, redis_restart]
 
 - name: Check the health of the deployment

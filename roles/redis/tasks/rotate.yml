@@ -7,59 +7,59 @@
   tags: [always]
 
 # playbooks/redis.yml gives it one, and would also refuse clients with an old password
-- name: Rotate | Refuse while a Sentinel is due a certificate
+- name: Refuse while a Sentinel is due a certificate
   ansible.builtin.assert:
-    that: __redis_sentinel_certificate_why ~ __redis_sentinel_client_why == ''
+    that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
     fail_msg: >-
       [REDIS_ROTATION_CERTIFICATE_PENDING]
-      The Sentinel of {{ inventory_hostname }} is due a certificate, since {{ __redis_sentinel_certificate_why or __redis_sentinel_client_why }}. Write the
+      The Sentinel of {{ inventory_hostname }} is due a certificate, since {{ __redis_sentinel_certificates.reason or __redis_sentinel_certificates.client_reason }}. Write the
       former passwords once more, run playbooks/redis.yml, and change them then. Nothing was changed.
     quiet: true
-  when: __redis_runs_sentinel
+  when: inventory_hostname in __redis_check.sentinels
   tags: [redis, redis_rotate]
 
-- name: Rotate | Lock the deployment
+- name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_due.due.hosts }}"
 
-- name: Rotate | Accept the new passwords of the instances beside the old ones
+- name: Accept the new passwords of the instances beside the old ones
   cistern.core.redis_password:
-    conf: "{{ __redis_conf.path }}"
+    conf: "{{ __redis_server.conf }}"
     addresses: "{{ redis_bind }}"
-    port: "{{ __redis_own_port }}"
+    port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
-    link_password: "{{ __redis_computed.masterauth }}"
+    link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
-    users: "{{ __redis_instance_args.users }}"
+    users: "{{ __redis_instance.users }}"
   register: __redis_rotated
-  when: __redis_has_instance
+  when: inventory_hostname in __redis_check.instances
   tags: [redis, redis_rotate]
 
 # after all of them accept it, so that a replica is refused by none
-- name: Rotate | Let the instances use the new one towards each other
+- name: Let the instances use the new one towards each other
   cistern.core.redis_password:
     phase: use
-    conf: "{{ __redis_conf.path }}"
+    conf: "{{ __redis_server.conf }}"
     addresses: "{{ redis_bind }}"
-    port: "{{ __redis_own_port }}"
+    port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
-    link_password: "{{ __redis_computed.masterauth }}"
+    link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
   when: "'use' in __redis_rotated.phases | default([])"
   tags: [redis, redis_rotate]
 
-- name: Rotate | Let the Sentinels accept both, and use that of the instances
+- name: Let the Sentinels accept both, and use that of the instances
   cistern.core.redis_sentinel:
     phase: change
-    sentinel: __redis_sentinel_args
+    sentinel: "{{ __redis_sentinel }}"
   register: __redis_sentinel_rotated
-  when: __redis_runs_sentinel and __redis_sentinel_differs
+  when: inventory_hostname in __redis_check.sentinels and __redis_sentinel_rollout.differs
   tags: [redis, redis_rotate]
 
-- name: Rotate | Refuse where the servers have these passwords alone
+- name: Refuse where the servers have these passwords alone
   ansible.builtin.assert:
-    that: __redis_rotation_is_due
+    that: __redis_rotation.has_changes
     fail_msg: >-
       {{ '[REDIS_ROTATION_SERVERS_SKIPPED] --tags: leaves out the servers, which have to accept a new password before the applications get it; leave it out.'
          if __redis_rotated is undefined else
@@ -70,26 +70,26 @@
   run_once: true
   tags: [always]
 
-- name: Rotate | Let the Sentinels use their own new password towards each other
+- name: Let the Sentinels use their own new password towards each other
   cistern.core.redis_sentinel:
     phase: rotate
-    sentinel: __redis_sentinel_args
+    sentinel: "{{ __redis_sentinel }}"
   when: "'rotate' in __redis_sentinel_rotated.phases | default([])"
   tags: [redis, redis_rotate]
 
 # before 6.2 a Sentinel knows one password, and reads it at its start: clients with the new one find this Sentinel, and those with the old
 # one the others, who are enough for a failover
-- name: Rotate | Let one Sentinel take its new password where none takes two
+- name: Let one Sentinel take its new password where none takes two
   cistern.core.redis_sentinel:
     phase: restart
-    sentinel: __redis_sentinel_args
+    sentinel: "{{ __redis_sentinel }}"
   when: >-
     __redis_sentinel_rotated.former | default(false) and __redis_sentinel_rotated.version is version('6.2', '<')
-    and __redis_sentinel_goes_first
+    and __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 
-- name: Rotate | Note when the applications get the new ones
+- name: Note when the applications get the new ones
   ansible.builtin.set_fact:
     __redis_rotation_began: "{{ now().timestamp() }}"
-    __redis_rotation_has_clients: "{{ __redis_rotation_is_felt }}"
+    __redis_rotation_has_clients: "{{ __redis_rotation.affects_clients }}"
   tags: [always]

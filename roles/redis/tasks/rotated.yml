@@ -2,48 +2,48 @@
 # The second part of playbooks/redis_rotate.yml: the old passwords are forgotten when the time is over or, where every application was restarted
 # and no time is written, when nobody is left who came before.
 
-- name: Rotate | Keep the old passwords while an application may have one
+- name: Keep the old passwords while an application may have one
   ansible.builtin.assert:
-    that: __redis_rotation_applications.missing == []
+    that: __redis_rotation.unreached_applications == []
     fail_msg: >-
-      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation_applications.missing | join(', ') }}: may have an old password, so the servers go on accepting these.
+      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation.unreached_applications | join(', ') }}: may have an old password, so the servers go on accepting these.
       Run the same command again when all of them can be reached, or take out of the group app what is gone.
     quiet: true
   run_once: true
   when: __redis_rotation_has_clients
   tags: [always]
 
-- name: Rotate | Report for how long the old passwords are accepted
+- name: Report for how long the old passwords are accepted
   ansible.builtin.debug:
     msg: >-
-      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for {{ __redis_rotation_seconds }} s more,
-      {{ 'as redis_rotate_seconds says' if __redis_rotation_is_timed else 'since not every application was restarted by app_env_restart' }}.
+      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for {{ __redis_rotation.grace_seconds }} s more,
+      {{ 'as redis_rotate_seconds says' if __redis_rotation.is_timed else 'since not every application was restarted by app_env_restart' }}.
   run_once: true
-  when: __redis_rotation_has_clients and not __redis_rotation_restarted
+  when: __redis_rotation_has_clients and not __redis_rotation.has_restarted_applications
   tags: [redis, redis_rotate]
 
-- name: Rotate | Wait for clients that have an old password
+- name: Wait for clients that have an old password
   cistern.core.redis_password:
     phase: wait
-    conf: "{{ __redis_conf.path }}"
+    conf: "{{ __redis_server.conf }}"
     addresses: "{{ redis_bind }}"
-    port: "{{ __redis_own_port }}"
+    port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
-    link_password: "{{ __redis_computed.masterauth }}"
+    link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
-    users: "{{ __redis_instance_args.users }}"
+    users: "{{ __redis_instance.users }}"
     known: "{{ now().timestamp() - (__redis_rotation_began | float) }}"
-    seconds: "{{ __redis_rotation_seconds }}"
-    restarted: "{{ __redis_rotation_restarted }}"
-  register: __redis_rotation
+    seconds: "{{ __redis_rotation.grace_seconds }}"
+    restarted: "{{ __redis_rotation.has_restarted_applications }}"
+  register: __redis_waited
   when: __redis_rotation_has_clients
   tags: [redis, redis_rotate]
 
-- name: Rotate | Report who is still connected
+- name: Report who is still connected
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_OLD_CONNECTIONS]
-      {{ inventory_hostname }}: {{ __redis_rotation.left | length }} connections are older than the new password, and go on until they end;
-      their clients are refused then, unless they have it: {{ __redis_rotation.left[:5] | join(', ') }}
-  when: __redis_rotation.left | default([]) != []
+      {{ inventory_hostname }}: {{ __redis_waited.left | length }} connections are older than the new password, and go on until they end;
+      their clients are refused then, unless they have it: {{ __redis_waited.left[:5] | join(', ') }}
+  when: __redis_waited.left | default([]) != []
   tags: [redis, redis_rotate]

@@ -1,12 +1,24 @@
 ---
-# The Sentinel of a machine: installed, converged while it runs, proven. It goes by what tasks/observe.yml found (__redis_check,
-# __redis_due), and leaves hosts alone that run no Sentinel. What a name means is in vars/main/sentinel.yml.
+# Runs on hosts whose Sentinel needs changes, or monitors a deployment that does.
 
-# included, so that a host without a Sentinel skips one task and not each
-- name: Configure the Sentinel, and prove that it runs so
-  ansible.builtin.include_tasks: sentinel_converge.yml
-  when:
-    - inventory_hostname in __redis_due.due.sentinels
-    - __redis_sentinel_here.deployments is not subset(__redis_halted_deployments)
-  # what it includes has tags of its own
+- name: Inspect the Sentinel again after its instances have changed
+  ansible.builtin.import_tasks: sentinel_machine.yml
+  when: __redis_sentinel_rollout.has_changed_instances
   tags: [always]
+
+# A machine with instances usually has the packages already.
+- name: Install the Sentinel packages
+  ansible.builtin.include_tasks: {file: "{{ __redis_sentinel_packages.tasks }}", apply: {tags: [redis, redis_install, redis_sentinel]}}
+  vars: {__redis_apt: "{{ __redis_sentinel_packages }}", __redis_inspection: sentinel_machine.yml}
+  when: __redis_sentinel_packages.missing != []
+  tags: [redis, redis_install, redis_sentinel]
+
+- name: Check the new Sentinel package for vulnerabilities
+  ansible.builtin.include_tasks: {file: packages_judged.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
+  when: inventory_hostname in __redis_due.unjudged and inventory_hostname not in __redis_check.instances and not ansible_check_mode
+  tags: [redis, redis_install, redis_sentinel]
+
+- name: Configure and verify the Sentinel
+  ansible.builtin.include_tasks: {file: sentinel_configure.yml, apply: {tags: [redis, redis_sentinel]}}
+  when: __redis_sentinel_rollout.differs or __redis_sentinel_rollout.has_changed_instances
+  tags: [redis, redis_sentinel]

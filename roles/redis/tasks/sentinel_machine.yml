@@ -1,10 +1,6 @@
 ---
-# What was told of the Sentinel before an instance that it watches was changed, or before its packages came, holds no more.
-
-- name: Sentinel | Observe the machine again
+- name: Inspect the Sentinel again
   cistern.core.observe:
-    packages: __redis_sentinel_packages
-    files: __redis_observed_files
-    sentinel: __redis_sentinel_args
+    requests: "{{ query('cistern.core.spec', 'redis.sentinel_observation') }}"
   register: __redis_sentinel_observed
   check_mode: false

@@ -1,10 +1,10 @@
 ---
 # Included once per Sentinel. With `throttle`, the remaining Sentinels would continue after one has failed.
 
-- name: Sentinel | Run the phase on one host {{ __redis_phase_and_host | join(' ') }}
+- name: Run the phase on one host {{ __redis_phase_and_host | join(' ') }}
   cistern.core.redis_sentinel:
     phase: "{{ __redis_phase_and_host[0] }}"
-    sentinel: __redis_sentinel_args
+    sentinel: "{{ __redis_sentinel }}"
   when:
     - inventory_hostname == __redis_phase_and_host[1]
     - __redis_phase_and_host[0] != 'restart' or redis_restart_policy == 'rolling'

@@ -1,28 +1,27 @@
 ---
-# Included where something of a replicated deployment has changed, or something waits for a restart. Connections that stand say
-# nothing of the next one: each that the deployment lives on is opened anew. An instance of its own has opened those it has.
+# Runs if a deployment with several members has changed, or if an instance needs a restart.
 
-- name: Settle | Make the cluster what the inventory declares
+- name: Form or update the cluster
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_deployment }}"
+    cluster: "{{ __redis_server.deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
-  register: __redis_clustered_now
-  when: __redis_makes_cluster and not __redis_is_halted
+  when: __redis_rollout.forms_cluster
 
-- name: Settle | Wait until a replica has the data of its primary
+- name: Wait for the replicas to synchronize
   cistern.core.redis_config:
     phase: join
-    instance: __redis_instance_args
-  when: __redis_is_replicated and __redis_configured is changed
+    instance: "{{ __redis_instance }}"
+  when: __redis_rollout.waits_for_sync
 
-- name: Settle | Restart where a change needs it
+- name: Restart the instances that need it
   ansible.builtin.import_tasks: restart.yml
 
-- name: Settle | Prove that every connection is accepted
+# Open connections would hide a wrong password or address.
+- name: Verify that new connections are accepted
   cistern.core.redis_config:
     phase: prove
-    playing: "{{ __redis_proven_at }}"
-    instance: __redis_instance_args
+    playing: "{{ __redis_rollout.verified_hosts }}"
+    instance: "{{ __redis_instance }}"
   register: __redis_proven
-  when: __redis_is_linked and not ansible_check_mode
+  when: __redis_server.is_linked and not ansible_check_mode

@@ -1,7 +1,7 @@
 ---
-# Wrong input ends here: all errors at once, before a machine is touched.
+# Reports all errors in the variables together, before any host changes.
 
-- name: Validate | Validate the inventory of Redis
+- name: Validate the Redis variables
   cistern.core.redis_check:
     names: "{{ __redis_validate_target | default('') }}"
   register: __redis_check

@@ -1,14 +1,14 @@
 ---
 # An operation selects the hosts in __redis_verifies. Otherwise redis_check has selected them.
 
-- name: Health | Check that the deployment is available
+- name: Check that the deployment is available
   cistern.core.redis_health:
     host: "{{ inventory_hostname }}"
     addresses: "{{ redis_bind }}"
-    port: "{{ __redis_own_port }}"
+    port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
-    sentinel_password: "{{ __redis_sentinel_password }}"
-    deployment: "{{ __redis_deployment if __redis_is_linked else {} }}"
+    sentinel_password: "{{ __redis_server.sentinel_password }}"
+    deployment: "{{ __redis_server.deployment if __redis_server.is_linked else {} }}"
     timeout: "{{ __redis_due.due.verify[inventory_hostname] | default(omit) }}"
   register: __redis_verified
   when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_due.due.verify

@@ -1,0 +1,351 @@
+"""The backup jobs of one Redis instance, and the requests to take, restore and test a backup.
+
+The jobs run as systemd units; module_utils/backup/ contains their code.
+"""
+
+import functools
+import json
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import RedisInstance
+
+DEFAULTS = {
+    "schedule": "hourly",
+    "keep": {"hourly": 24, "daily": 14, "weekly": 8},
+    "verify": "weekly",
+    "environment": {},
+    "ssh_key": "",
+    "known_hosts": "",
+    "repository": "",
+    "password": "",
+}
+METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
+PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
+# The listing mentions the time between the first and the last shard of a backup if it exceeds this.
+NOTABLE_SPREAD_SECONDS = 600
+
+
+class Backup(RedisInstance):
+    @functools.cached_property
+    def options(self):
+        return {**DEFAULTS, **(self["redis_backup"] or {})}
+
+    @property
+    def job_unit(self):
+        """The prefix of the names of the units."""
+        return f"cistern-redis-backup-{self.name}"
+
+    @property
+    def state_directory(self):
+        return f"/var/lib/cistern/redis-backup/{self.name}"
+
+    @property
+    def is_local(self):
+        return self.options["repository"].startswith("/")
+
+    @property
+    def nodes(self):
+        """The instances that share one series of backups."""
+        return self.deployment["nodes"] if self.mode.linked else [self.node]
+
+    @property
+    def copies_aof(self):
+        """Whether the AOF has timestamps, which allow point-in-time recovery."""
+        values = (self.settings.get(name) for name in ("appendonly", "aof-timestamp-enabled"))
+        return all(str(value).lower() in ("true", "yes") for value in values)
+
+    @property
+    def job(self):
+        """The configuration of the jobs, without secrets."""
+        is_one_series = self.mode.linked or len(self.deployment["nodes"]) == 1
+        aof = {
+            "folder": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
+            "file": self.settings.get("appendfilename") or "appendonly.aof",
+        }
+        return {
+            "host": self.host,
+            "deployment": self.deployment_name,
+            "series": self.deployment_name if is_one_series else self.host,
+            "addresses": self["redis_bind"],
+            "port": self.port,
+            "user": "cistern-backup",
+            "nodes": self.nodes,
+            "sentinels": self.mode.has_sentinels,
+            "slots": self.mode.has_slots,
+            "shown": backup.shown(self.options["repository"]),
+            "aof": aof if self.copies_aof else {},
+            **{key: self.options[key] for key in ("keep", "schedule", "verify")},
+            "metrics": f"{METRICS_DIRECTORY}/{self.job_unit}.prom" if self.is_monitored else "",
+        }
+
+    @property
+    def template_vars(self):
+        return {
+            "job": self.job,
+            "name": self.name,
+            "unit": self.job_unit,
+            "server_unit": self.unit,
+            "local_repository": self.options["repository"] if self.is_local else "",
+            "metrics_directory": METRICS_DIRECTORY if self.is_monitored else "",
+            "client_key": self.client_key,
+            "has_ssh_key": self.options["ssh_key"] != "",
+        }
+
+    def describe_units(self, is_removed=False):
+        """Return the options of systemd_units. They remove the jobs of an instance that has no backups."""
+        options, absent = self.options, is_removed or not self.is_backed_up
+        conf, units = f"/etc/cistern/redis-backup-{self.name}", f"/etc/systemd/system/{self.job_unit}"
+        values = {} if absent else self.template_vars
+        repository = {key: options[key] for key in ("repository", "environment", "known_hosts")}
+        if self.mode.has_slots:
+            repository["cluster_password"] = self.backup_cluster_password
+
+        def template(path, name, mode="0644", absent=absent, **more):
+            return managed_file(path, mode, template=f"etc/{name}.j2", vars={**values, **more}, absent=absent)
+
+        def secret(suffix, content, absent=absent):
+            return managed_file(f"{conf}.{suffix}", "0600", content=content, secret=True, absent=absent)
+
+        def timer(operation, description, calendar, **more):
+            name = "systemd/system/cistern-redis-backup@.timer"
+            more |= {"does": description, "calendar": calendar}
+            return template(f"{units}@{operation}.timer", name, absent=absent or not calendar, **more)
+
+        secrets = [
+            secret("password", f"{options['password']}\n"),
+            secret("repository", json.dumps(repository)),
+            secret("ssh-key", f"{options['ssh_key'].strip()}\n", absent or options["ssh_key"] == ""),
+        ]
+        timers = [
+            # All shards of a cluster are copied at the same time.
+            timer("take", "Take a backup", options["schedule"], spread="0" if self.mode.has_slots else "60s"),
+            timer("verify", "Verify the newest backup", options["verify"]),
+        ]
+        files = [
+            template(f"{conf}.json", "cistern/redis-backup.json", "0600"),
+            *secrets,
+            template(
+                f"/etc/tmpfiles.d/{self.job_unit}.conf",
+                "tmpfiles.d/cistern-redis-backup.conf",
+                absent=absent or not self.is_local,
+            ),
+            *(
+                template(f"{units}{suffix}", f"systemd/system/cistern-redis-backup{suffix}")
+                for suffix in ("@.service", "-repository.service", "-clean.service")
+            ),
+            *timers,
+        ]
+        # The instances of a machine share these files, so they are never removed.
+        if not absent:
+            files += [template("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf")]
+            files += program_files(PROGRAM_DIRECTORY, "backup")
+        if self.is_monitored and not absent:
+            files += [template("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf")]
+        else:
+            files += [managed_file(f"{METRICS_DIRECTORY}/{self.job_unit}.prom", absent=True)]
+        # The first unit creates the repository. If it fails, no timer starts.
+        services = [
+            {"name": f"{self.job_unit}-repository.service", "files": [f["path"] for f in secrets], "absent": absent},
+            *({"name": f["path"].rpartition("/")[2], "files": [f["path"]], "absent": f["absent"]} for f in timers),
+        ]
+        if absent:
+            return {"files": files, "units": services, "users": [], "sweep": [], "checks": [], "packages": []}
+        optional = {"openssh-client": options["repository"].startswith("sftp:"), "acl": self.is_monitored}
+        return {
+            "files": files,
+            "units": services,
+            "users": ["cistern-backup"],
+            "sweep": [f"{PROGRAM_DIRECTORY}/backup/*.py", f"{PROGRAM_DIRECTORY}/backup/redis/*.py"],
+            "checks": [
+                {"command": ["systemd-analyze", "calendar", f["vars"]["calendar"] or "weekly"], "files": [f["path"]]}
+                for f in timers
+            ],
+            "packages": ["restic", "python3-redis", *(name for name, is_needed in optional.items() if is_needed)],
+        }
+
+    def describe_backup(self):
+        """Return the conditions of tasks/backup.yml and the options of redis_backup."""
+        # Without an observation, the module has to look for jobs of a previous configuration.
+        programs = self.observed.get("facts", {}).get("programs", [f"{self.job_unit}@"])
+        has_jobs = self.is_backed_up or any(f"{self.job_unit}@" in path for path in programs)
+        return {
+            "is_needed": has_jobs and not (self.plan and self.is_halted),
+            "unit": self.job_unit,
+            "state": self.state_directory,
+        }
+
+    # Requests
+
+    @functools.cached_property
+    def deployments_with_backups(self):
+        members = self.check["members"].items()
+        return [name for name, each in members if any(self.inventory[one]["redis_backup"] for one in each["instances"])]
+
+    def validate_backup_request(self):
+        """Return the errors in redis_backup_now."""
+        target, choices = self["redis_backup_now"], self.deployments_with_backups
+        if not choices:
+            return ["[BACKUP_NOT_CONFIGURED] No deployment has redis_backup; set it in the deployment's group_vars"]
+        problem = f"'{target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
+        return [] if target in choices else [f"[BACKUP_TARGET_INVALID] redis_backup_now: {problem}"]
+
+    def validate_restore_request(self):
+        """Return the errors in the redis_restore* variables."""
+        choices, external = self.deployments_with_backups, self.variables.get("redis_restore_backup")
+        source, errors = self.variables.get("redis_restore_source"), self._select_families()["errors"]
+        if self["redis_restore"] not in choices:
+            errors.append(
+                f"[BACKUP_NOT_CONFIGURED] redis_restore: {self['redis_restore']} has no redis_backup, and a restore "
+                "needs the backup jobs"
+            )
+        if external and (missing := [key for key in ("repository", "password") if key not in external]):
+            errors.append(f"[VAR_MISSING] redis_restore_backup: has no {' and no '.join(missing)}")
+        if source and not external and source not in choices:
+            errors.append(
+                f"[RESTORE_SOURCE_INVALID] redis_restore_source: {source} is not a deployment with redis_backup; "
+                f"use {' or '.join(choices)}"
+            )
+        return errors
+
+    def validate_drill_request(self):
+        """Return the errors in redis_drill and redis_drill_source. This needs no result of redis_check."""
+        target, source = self.variables.get("redis_drill", ""), self.variables.get("redis_drill_source", "")
+        hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
+        if not hosts:
+            return ["[RESTORE_TARGET_INVALID] redis_drill: is missing or not a deployment; name the one for drills"]
+        if others := [host for host in hosts if host not in self.groups["redis_drill"]]:
+            return [
+                f"[RESTORE_TARGET_NOT_DISPOSABLE] redis_drill: {', '.join(others)} is not in the group redis_drill, "
+                "and a drill would replace its data"
+            ]
+        if source in ("", target):
+            return [
+                "[RESTORE_SOURCE_INVALID] redis_drill_source: is missing or equals redis_drill; name the deployment "
+                "whose backup is tested"
+            ]
+        return []
+
+    def _select_families(self):
+        return select_families(self.variables.get("redis_restore_families"), self["cache_families"])
+
+    @property
+    def restore_source(self):
+        """The repository of another deployment, or None for this deployment's own."""
+        options, name = self.variables.get("redis_restore_backup"), self.variables.get("redis_restore_source")
+        if not options and name and name != self.deployment_name:
+            options = self.inventory[self.check["members"][name]["instances"][0]]["redis_backup"]
+        return describe_source(options) if options else None
+
+    def describe_restore(self):
+        """Return the options of redis_restore and the conditions of tasks/restore.yml."""
+        if self.mode.linked:
+            deployment = {**self.deployment, "me": self.node["endpoint"]}
+        else:
+            # A standalone instance may listen on loopback only.
+            node = {"host": self.host, "address": self["redis_bind"][0].removeprefix("-"), "port": self.port}
+            endpoint = "{address} {port}".format(**node)
+            deployment = {"name": self.deployment_name, "mode": self["redis_mode"], "nodes": [node], "sentinels": []}
+            deployment |= {"me": endpoint, "initial": endpoint}
+        members = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts_all"]]
+        results = {host: self.get_result("__redis_restored", host) for host in members}
+        source, families = self.restore_source, self._select_families()
+        # A local directory contains only the backups that its own host took.
+        is_per_member = self.is_local and self.mode.replicated and len(self.nodes) > 1 and source is None
+        listings = {host: result["snapshots"] for host, result in results.items() if "snapshots" in result}
+        # A member that has failed has already reported the real cause.
+        has_failed = not {*members} <= {*self["ansible_play_hosts"]}
+        is_restored = any(result.get("acted") for result in results.values())
+        return {
+            "deployment": deployment,
+            "unit": self.job_unit,
+            "state": self.state_directory,
+            "source": source,
+            "only": families["only"],
+            "without": families["without"],
+            "sentinel_password": self.sentinel_password if self.mode.replicated else "",
+            "is_per_member": is_per_member,
+            "listings": listings if is_per_member else None,
+            "prints_listing": not self.mode.linked or self.is_leader,
+            "error": "" if is_restored or has_failed else self._explain_no_restore(results.values()),
+        }
+
+    def _explain_no_restore(self, results):
+        if not self.mode.has_slots:
+            return (
+                f"[RESTORE_NO_PRIMARY] {self.deployment_name} has no reachable primary, so nothing was restored. "
+                "Run playbooks/doctor.yml to find the cause, then retry."
+            )
+        reasons = [each["why"] for each in results if "why" in each and "RESTORE_ON_OTHER_HOST" not in each["why"]]
+        return (
+            f"[RESTORE_NOT_PERFORMED] No host has restored the backup into {self.deployment_name}: "
+            f"{'; '.join(dict.fromkeys(reasons))}. Fix this, then retry."
+        )
+
+    def describe_listing(self):
+        """Return the lines that list the backups."""
+        listings = self.variables.get("__redis_restore_listings")
+        return format_backups(listing.merge(listings) if listings else self.get_result("__redis_restored")["snapshots"])
+
+
+def select_families(names, declared):
+    """Return {only, without, errors} for a comma-separated list of key families, in which "-name" excludes one.
+
+    `only` and `without` are regular expressions that match keys. `declared` is cache_families.
+    """
+    known = cache_policy.resolve_families(declared)
+    selection: dict = {"only": [], "without": [], "errors": []}
+    for word in filter(None, map(str.strip, str(names or "").split(","))):
+        name = word.removeprefix("-")
+        if name in known:
+            selection["only" if name == word else "without"].append(Pattern(known[name]["key"]).regex().decode())
+        else:
+            selection["errors"].append(
+                f"[RESTORE_UNKNOWN_FAMILY] redis_restore_families: there is no key family {name}"
+                f"{did_you_mean(name, known)}"
+            )
+    return selection
+
+
+def describe_source(options):
+    """Return the `source` option of redis_restore for the redis_backup of another deployment."""
+    key = options.get("ssh_key", "").strip()
+    return {
+        "repository": options["repository"],
+        "environment": options.get("environment") or {},
+        "known_hosts": options.get("known_hosts", ""),
+        "repository.password": f"{options['password']}\n",
+        # A lone newline would count as a secret, and Ansible would mask every newline in the result.
+        "ssh.key": f"{key}\n" if key else "",
+    }
+
+
+def format_backups(snapshots):
+    """Return one line for each backup."""
+    return [_format_backup(each) for each in snapshots] or ["[BACKUP_REPOSITORY_EMPTY] there is no backup"]
+
+
+def _format_backup(snapshot):
+    at = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(snapshot["at"]))
+    counts = f"{snapshot.get('keys', '?')} keys, {snapshot.get('bytes', 0) / (1 << 20):.1f} MiB"
+    since, until = (time.strftime("%H:%M:%S", time.gmtime(snapshot.get(f"aof_{end}", 0))) for end in ("since", "until"))
+    reach = f", any second from {since} to {until}" if snapshot.get("aof_since") else ""
+    more = reach + (", verified" if snapshot.get("verified") else "")
+    more += ", kept as the way back from a restore" if snapshot.get("kept") else ""
+    more += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
+    more += f", shrunk: {shrink.describe(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
+    # of a cluster
+    if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
+        more += f", its shards up to {snapshot['spread'] / 60:.0f} minutes apart"
+    if snapshot.get("lacks"):
+        more += f", not whole: without {slots.shown(snapshot['lacks'])}"
+    return f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{more}"
+
+

@@ -1,0 +1,606 @@
+"""The desired state of the Redis instance of one inventory host, and of the packages and files of its machine."""
+
+import functools
+import hashlib
+import os.path
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights as cache_rights
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, packages
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema, tls, users
+
+APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
+# The template fills in the suite, because it is the release that the host reports.
+VENDOR_REPOSITORY = {
+    "uri": "https://packages.redis.io/deb",
+    "components": ["main"],
+    "key": "https://packages.redis.io/gpg",
+}
+# CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
+CONFIG_DIRECTORY = managed_file("/etc/redis", "2770", "redis")
+DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
+TLS_PROTOCOLS = "TLSv1.2 TLSv1.3"
+WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
+
+
+def is_ip_address(address):
+    return bool(re.match(r"[0-9.]+$|.*:", str(address)))
+
+
+def sha256(text):
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+class RedisHost(Model):
+    """What the instance and the Sentinel of a host have in common."""
+
+    @functools.cached_property
+    def check(self):
+        """The result of redis_check before any host was contacted."""
+        return self.require_result("__redis_check")
+
+    @functools.cached_property
+    def plan(self):
+        """The result of redis_check after the hosts were observed, or {}. An earlier play's result does not count."""
+        result = self.get_result("__redis_due")
+        return result if result.get("id") == self.check.get("id") else {}
+
+    @property
+    def due(self):
+        return self.plan.get("due", {})
+
+    @property
+    def deployments(self):
+        """{name: deployment}. A TLS transition advances by one level, which depends on the observed state."""
+        return self.plan.get("deployments", self.check["deployments"])
+
+    @property
+    def observed(self):
+        return self.get_result("__redis_observed")
+
+    @property
+    def has_instance(self):
+        return self.host in self.check["instances"]
+
+    @property
+    def has_sentinel(self):
+        return self.host in self.check["sentinels"]
+
+    @property
+    def machine(self):
+        """{is_owner, is_first, unnamed, tcp_backlog}; see inventory.machines()."""
+        return self.check["machines"][self.host]
+
+    @property
+    def is_monitored(self):
+        return bool(self.groups["monitoring"])
+
+    @property
+    def failed_hosts(self):
+        """The hosts that failed during this run. A host that was unreachable from the start does not count."""
+        others = {*self["ansible_play_hosts"], *self.due.get("unreachable", [])}
+        return [name for name in self["ansible_play_hosts_all"] if name not in others]
+
+    def select_deployments(self, hosts):
+        """Return the names of the deployments that have an instance among these hosts."""
+        hosts = set(hosts)
+        return {name for name, members in self.check["members"].items() if not hosts.isdisjoint(members["instances"])}
+
+    def get_sentinel_password(self, deployment):
+        sentinels = deployment.get("sentinels")
+        return self.inventory[sentinels[0]["host"] if sentinels else self.host]["redis_sentinel_password"]
+
+    def list_pending(self, register):
+        """Return the hosts whose result of this name has changes that require a restart."""
+        return [host for host, result in self.collect_results(register).items() if result.get("pending")]
+
+    @property
+    def is_rolling(self):
+        return self["redis_restart_policy"] == "rolling"
+
+    @property
+    def changed_deployments(self):
+        """The deployments in which this run has changed an instance or will restart one."""
+        results = self.collect_results("__redis_configured").items()
+        return self.select_deployments(
+            host for host, result in results if result.get("changed") or (self.is_rolling and result.get("pending"))
+        )
+
+    def list_certificate_names(self, bind):
+        bound = [address for each in bind if (address := str(each).removeprefix("-")) not in WILDCARD_ADDRESSES]
+        local = ["127.0.0.1", "::1", "localhost"]
+        names: dict = {}
+        for name in [self["redis_address"], *bound, *local, *self["redis_certificate_names"]]:
+            names.setdefault(str(name).lower(), name)
+        return list(names.values())
+
+    def describe_authority(self, deployment, host):
+        """Return the CA of a deployment, from the variables of one of its instances."""
+        return {
+            "dir": self.inventory[host]["redis_ca_dir"],
+            "passphrase": self.inventory[host]["redis_ca_passphrase"],
+            "host": self.host,
+            "name": f"CA of the Redis deployment {deployment}",
+        }
+
+    def describe_certificate(self, authority, deployment, server, bind, reason, clients, rotate):
+        """Return the `certificate` option of the modules. `reason` is why the run issues a new one, or ""."""
+        signed = self.get_result("__certificates_signed").get("certificate", "") if reason else ""
+        names = self.list_certificate_names(bind)
+        return certificates.of_server(authority, deployment, server, names, rotate, signed, clients)
+
+    def describe_issuing(self, report, deployments, authority, server, issues_client=True):
+        """Return the input of tasks/certificates.yml. `report` is the observation of the instance or the Sentinel."""
+        reason, client_reason = report.get("certificate", ""), report.get("client_certificate", "")
+        client_reason = client_reason if issues_client else ""
+        days = self["redis_certificate_days"]
+        client = {"owner": "root", "common_name": f"programs of {self.host}"[:64], "names": [], "days": days}
+        return {
+            # A server that does not respond may be rejecting connections because it trusts the wrong CAs.
+            "is_needed": bool(reason or client_reason or not report.get("trusts", True)),
+            "reason": reason,
+            "client_reason": client_reason,
+            "authority": authority,
+            "trust_files": [file for each in deployments for file in certificates.shared(each, authority)],
+            "server": {**server, "owner": "redis", "common_name": self.host[:64], "days": days},
+            "client": {**(server["client"] or {}), **client},
+        }
+
+    # Packages
+
+    @property
+    def repository(self):
+        """{uri, suite, components, key}, or {} for the distribution's packages."""
+        sources = {"redis.io": VENDOR_REPOSITORY, "repository": self["redis_apt_repository"]}
+        return sources.get(self["redis_package_source"], {})
+
+    @property
+    def key_url(self):
+        key = self.repository.get("key", "")
+        return key if re.match("https?://", key) else ""
+
+    @property
+    def apt_files(self):
+        """The version pin, the source and a local signing key."""
+        source = {**self.repository, "key_path": APT_KEY}
+        files = [
+            managed_file(
+                "/etc/apt/preferences.d/cistern-redis.pref",
+                template="etc/apt/preferences.d/redis.pref.j2",
+                absent=self["redis_version"] == "",
+            ),
+            managed_file(
+                "/etc/apt/sources.list.d/cistern-redis.sources",
+                template="etc/apt/sources.list.d/redis.sources.j2",
+                vars={"repository": source, "release": self.observed.get("facts", {}).get("release", "")},
+                absent=not self.repository,
+            ),
+        ]
+        has_local_key = self.repository and not self.key_url
+        return files + ([managed_file(APT_KEY, source=self.repository["key"])] if has_local_key else [])
+
+    @property
+    def observed_files(self):
+        return self.apt_files + ([managed_file(APT_KEY)] if self.key_url else [])
+
+    @property
+    def upgrade_files(self):
+        """The files that prevent unattended upgrades and restarts."""
+        absent = self.is_enabled("redis_unattended_upgrades")
+        return [
+            managed_file(f"/{path}", template=f"{path}.j2", absent=absent)
+            for path in ("etc/apt/apt.conf.d/60cistern-redis", "etc/needrestart/conf.d/cistern-redis.conf")
+        ]
+
+    def describe_requirements(self, names):
+        """Return the second argument of packages.are_due()."""
+        return {
+            "packages": names,
+            "apt": {"version": self["redis_version"], "hold": self.is_enabled("redis_package_hold")},
+        }
+
+    def describe_installation(self, names, facts):
+        """Return the input of tasks/packages*.yml for these packages, given the machine's facts."""
+        installed, hold = facts["packages"], self.is_enabled("redis_package_hold")
+        missing = packages.wanted(names, installed, self["redis_version"])
+        wrongly_held = packages.wrongly_held(installed, hold)
+        is_pinned = self["redis_version"] != "" or hold
+        return {
+            "missing": missing,
+            "wrongly_held": wrongly_held,
+            "is_pinned": is_pinned,
+            "installed_version": installed.get("redis-server", {}).get("version", "nothing"),
+            "unknown_reason": facts["unseen"],
+            "has_current_lists": facts["unseen"] == "" and not self.repository,
+            "key": {"url": self.key_url, "path": APT_KEY},
+            "files": self.apt_files,
+            "tasks": "packages_source.yml" if facts["differing_files"] else "packages.yml",
+            "disables_default_instance": "redis-server" in {*missing} - {*installed} and not self.machine["unnamed"],
+            "needs_more_tasks": bool(
+                self["ansible_check_mode"] or is_pinned or wrongly_held or not self.machine["unnamed"]
+            ),
+        }
+
+
+def local_user(name, rules):
+    """Return the ACL user of a program on the machine. The module generates its password in a file owned by root."""
+    return {"name": name, "rules": rules, "path": f"/etc/cistern/{name}.password"}
+
+
+class RedisInstance(RedisHost):
+    @property
+    def deployment_name(self):
+        return self["redis_deployment"]
+
+    @property
+    def deployment(self):
+        return self.deployments[self.deployment_name]
+
+    @property
+    def node(self):
+        """This instance in the deployment: {host, address, port, endpoint}."""
+        return next(node for node in self.deployment["nodes"] if node["host"] == self.host)
+
+    @property
+    def mode(self):
+        return modes.of(self["redis_mode"])
+
+    @property
+    def name(self):
+        return instance.service_name(self["redis_instance"])
+
+    @property
+    def unit(self):
+        return instance.unit_name(self["redis_instance"])
+
+    @property
+    def conf_path(self):
+        return f"/etc/redis/{self.name}.conf"
+
+    @property
+    def has_tls(self):
+        return self.deployment["tls"] != tls.OFF
+
+    @property
+    def port(self):
+        """The port that the modules and the programs on the machine use."""
+        return int(self["redis_tls_port" if tls.links(self.deployment["tls"]) else "redis_port"])
+
+    @property
+    def is_backed_up(self):
+        return bool(self["redis_backup"])
+
+    @property
+    def sentinel_password(self):
+        return self.get_sentinel_password(self.deployment)
+
+    @property
+    def replication_password(self):
+        password = self["redis_password"]
+        return password if self.is_enabled("redis_default_user") else users.link_password(password, users.REPLICA)
+
+    # Settings
+
+    @functools.cached_property
+    def settings(self):
+        """All directives of redis.conf: the validated settings, then the ones that the role manages."""
+        directives = instance.read(self.inventory, self.host).directives()
+        return {**self._tls_baseline(), **directives, **self.managed_settings}
+
+    @property
+    def managed_settings(self):
+        settings = {
+            "bind": self["redis_bind"],
+            "port": 0 if self.deployment["tls"] == tls.REQUIRED else self["redis_port"],
+            "requirepass": self["redis_password"],
+            "masterauth": self.replication_password,
+            "dir": self["redis_data_dir"],
+            "logfile": self["redis_log_file"],
+            "pidfile": f"/run/{self.name}/redis-server.pid",
+            **self._tls_settings(),
+        }
+        if not self.is_enabled("redis_default_user"):
+            settings["masteruser"] = users.REPLICA
+        address, announced_port = self.node["address"], int(self["redis_announce_port"])
+        if self.mode.replicated:
+            settings |= {"replica-announce-ip": address, "replica-announce-port": announced_port or self.port}
+        if self.mode.has_slots:
+            settings["cluster-enabled"] = True
+            # Without these, a node learns its own address from its peers.
+            settings |= {"cluster-announce-ip": address} if is_ip_address(address) else {}
+            settings |= {"cluster-announce-port": announced_port} if announced_port else {}
+        return settings
+
+    def _tls_baseline(self):
+        bus = {"cluster-port": int(self["redis_port"]) + instance.BUS} if self.mode.has_slots else {}
+        return {"tls-protocols": TLS_PROTOCOLS, **bus} if self.has_tls else {}
+
+    def _tls_settings(self):
+        if not self.has_tls:
+            return {}
+        is_linked_by_tls = tls.links(self.deployment["tls"])
+        optional = {
+            "tls-auth-clients-user": self["redis_tls_clients"] == "certificate" and "CN",
+            "tls-replication": is_linked_by_tls and self.mode.linked,
+            "tls-cluster": is_linked_by_tls and self.mode.has_slots,
+        }
+        return {
+            "tls-port": self["redis_tls_port"],
+            **certificates.to_settings(self.certificate),
+            "tls-auth-clients": self.deployment["clients"],
+            **{name: value for name, value in optional.items() if value},
+        }
+
+    @property
+    def restart_seconds(self):
+        """How long systemd waits after a crash: twice the failure detection time, so that a failover completes."""
+        if self.mode.has_sentinels:
+            milliseconds = schema.merge_monitor_settings(self["redis_sentinel_config"])["down-after-milliseconds"]
+        else:
+            milliseconds = (self.settings.get("cluster-node-timeout") or 15000) if self.mode.has_slots else 500
+        return (int(milliseconds or 0) + 499) // 500
+
+    # TLS
+
+    @property
+    def authority(self):
+        return self.describe_authority(self.deployment_name, self.host)
+
+    @functools.cached_property
+    def certificate(self):
+        """The `certificate` option of the modules, or {} without TLS."""
+        if not self.has_tls:
+            return {}
+        return self.describe_certificate(
+            self.authority,
+            self.deployment_name,
+            self.name,
+            self["redis_bind"],
+            self.observed.get("instance", {}).get("certificate", ""),
+            self.deployment["clients"],
+            self.variables.get(tls.ROTATE) == self.deployment_name,
+        )
+
+    @property
+    def client_key(self):
+        """The path of the key that programs on the machine use for mTLS, or ""."""
+        return (self.certificate.get("client") or {}).get("key", "")
+
+    @property
+    def tls_files(self):
+        if self.has_tls:
+            return certificates.shared(self.deployment, self.authority)
+        return [managed_file(f"{trust.FOLDER}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
+
+    def describe_certificates(self):
+        if not self.has_tls or self.is_halted:
+            return {"is_needed": False}
+        # The instances of a deployment on one machine share the client certificate.
+        report, issues_client = self.observed.get("instance", {}), self.machine["is_first"]
+        return self.describe_issuing(report, [self.deployment], self.authority, self.certificate, issues_client)
+
+    # Users
+
+    @property
+    def backup_cluster_password(self):
+        """The password with which a backup queries the other nodes of a cluster. It does not follow redis_password."""
+        return sha256(f"cistern-backup {self.deployment_name} {(self['redis_backup'] or {}).get('password', '')}")
+
+    @property
+    def reports_on_keys(self):
+        return self.is_monitored and self["cache_families"] is not None
+
+    @property
+    def users(self):
+        """The ACL users of the programs on the machine, of the inventory, and those that replace `default`."""
+        is_cluster, families = self.mode.has_slots, self["cache_families"]
+        rules = {}
+        if self.is_monitored:
+            # The commands of redis_exporter except CONFIG, which would reveal passwords.
+            rules["cistern-exporter"] = (
+                "+ping +info +client|setname +slowlog|len +slowlog|get +latency|latest +latency|histogram"
+            ) + (" +cluster|info" if is_cluster else "")
+        if self.reports_on_keys:
+            rules["cistern-report"] = "+ping +info +select +scan +pttl +type +memory|usage ~*" + (
+                " +cluster|nodes +readonly +asking" if is_cluster else ""
+            )
+        if self.is_backed_up:
+            # SYNC for the copy, and read commands to compare samples with it.
+            rules["cistern-backup"] = (
+                "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
+                "+zrange +hgetall +xrange ~*"
+            ) + (f" +cluster|nodes +readonly #{sha256(self.backup_cluster_password)}" if is_cluster else "")
+        rules["cistern-warm"] = cache_rights.of_warming(families, is_cluster)
+        uses_cache = any(map(users.has_cache, users.present(self["redis_users"])))
+        has_default_user = self.is_enabled("redis_default_user")
+        return [
+            *(local_user(name, text) for name, text in rules.items() if text),
+            *users.wanted(self["redis_users"], self.application_rules if uses_cache else ""),
+            *([] if has_default_user else users.of_links(self["redis_password"], self["redis_mode"])),
+        ]
+
+    @property
+    def application_rules(self):
+        return cache_rights.of_application(self["cache_families"], self.mode.has_slots)
+
+    # Files
+
+    @property
+    def kernel_settings(self):
+        return {
+            "vm.overcommit_memory": 1,
+            # The kernel limits every listen queue to this value. Its default is 4096.
+            "net.core.somaxconn": max(4096, self.machine["tcp_backlog"]),
+            "transparent_hugepage": "madvise",
+        }
+
+    @property
+    def has_custom_log(self):
+        """Whether the log file is outside the package's logrotate rule."""
+        path = self["redis_log_file"]
+        return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
+
+    def _drop_in(self, name, **options):
+        path = f"/etc/systemd/system/{self.unit}.d/{name}.conf"
+        return managed_file(path, template=f"{DROP_IN_TEMPLATES}/{name}.conf.j2", **options)
+
+    @property
+    def start_guard_file(self):
+        return managed_file(
+            f"/var/lib/cistern-start-guard/{self.unit}.json",
+            template="var/lib/cistern-start-guard/redis-server.service.json.j2",
+            vars={"conf": self.conf_path, "nodes": self.deployments.get(self.deployment_name, {}).get("nodes", [])},
+            absent=not self.mode.linked,
+        )
+
+    def list_service_files(self, max_clients=None, restart_seconds=None):
+        """Return the files that belong to this instance alone. Removal needs only their paths.
+
+        A change to a `unit` file requires a restart. A `manager` file takes effect at the next start or failure.
+        """
+        return [
+            self._drop_in("cistern", unit=True, vars={"max_clients": max_clients}),
+            self._drop_in("cistern-restart", manager=True, vars={"seconds": restart_seconds}),
+            self._drop_in("cistern-sandbox", manager=True),
+            # In a container, systemd may be unable to lower the score, and the unit would not start.
+            self._drop_in("cistern-oom", unit=True, unless_container=True),
+            self.start_guard_file,
+            self._drop_in("cistern-start-guard", manager=True, absent=not self.mode.linked),
+            managed_file(
+                f"/etc/logrotate.d/{self.name}-cistern",
+                template="etc/logrotate.d/redis.j2",
+                absent=not self.has_custom_log,
+            ),
+        ]
+
+    @property
+    def files(self):
+        files = []
+        if self.mode.linked:
+            # The guard has its own copy of the shared modules, so another role cannot prevent Redis from starting.
+            files += [managed_file("/var/lib/cistern-start-guard", "0750", "redis")]
+            files += program_files("/usr/local/lib/cistern_start_guard", "redis/start_guard")
+        files += [CONFIG_DIRECTORY, managed_file(self["redis_data_dir"], "0750", "redis")]
+        files += self.list_service_files(int(self.settings.get("maxclients") or 10000), self.restart_seconds)
+        files += self.tls_files
+        if self.has_custom_log:
+            files += [managed_file(os.path.dirname(self["redis_log_file"]), "2750", "redis", "adm")]
+        if self.machine["is_owner"]:
+            kernel = {"vars": {"kernel": self.kernel_settings}, "absent": not self.is_enabled("redis_kernel")}
+            files += [
+                managed_file("/etc/sysctl.d/60-redis.conf", template="etc/sysctl.d/60-redis.conf.j2", **kernel),
+                managed_file("/etc/tmpfiles.d/redis-hugepages.conf", template="etc/tmpfiles.d/redis.conf.j2", **kernel),
+                *self.upgrade_files,
+            ]
+        return files
+
+    # Module arguments
+
+    @property
+    def package_names(self):
+        # redis-server requires redis-tools of the same version.
+        optional = {
+            "redis-sentinel": self.has_sentinel,
+            "python3-redis": self.reports_on_keys or self.is_backed_up,
+            "python3-cryptography": self.has_tls,
+        }
+        return ["redis-server", "redis-tools", *(name for name, is_needed in optional.items() if is_needed)]
+
+    def describe_packages(self):
+        is_needed = self.machine["is_owner"] and self.observed["due"]["packages"] and not self.is_halted
+        return {**self.describe_installation(self.package_names, self.observed["facts"]), "is_needed": is_needed}
+
+    def describe_instance(self):
+        """Return the `instance` option of redis_config and observe, with unrendered files."""
+        conf = {"template": "etc/redis/redis.conf.j2", "vars": {"settings": self.settings}}
+        return {
+            "host": self.host,
+            "deployment_name": self.deployment_name,
+            "confirm": self.confirmations,
+            "unit": self.unit,
+            "conf": managed_file(self.conf_path, "0640", "redis", **conf),
+            "files": self.files,
+            "kernel": self.kernel_settings if self.is_enabled("redis_kernel") and self.machine["is_owner"] else {},
+            "addresses": self["redis_bind"],
+            "port": self.port,
+            "password": self["redis_password"],
+            "certificate": self.certificate,
+            "users": self.users,
+            "default_user": self.is_enabled("redis_default_user"),
+            "former_users": users.former(self["redis_users"], self["redis_users_policy"]),
+            "deployment": {**self.deployment, "me": self.node["endpoint"]} if self.mode.linked else {},
+            "sentinel_password": self.sentinel_password,
+        }
+
+    def describe_server(self):
+        """Return what a module needs to connect to this instance and to its deployment."""
+        return {
+            "conf": self.conf_path,
+            "port": self.port,
+            "deployment": self.deployment,
+            "is_linked": self.mode.linked,
+            "is_cluster": self.mode.has_slots,
+            "is_leader": self.is_leader,
+            "sentinel_password": self.sentinel_password,
+            "replication_password": self.replication_password,
+        }
+
+    # Rollout
+
+    @property
+    def is_leader(self):
+        """Whether this host runs the tasks that one member runs for the whole deployment."""
+        hosts = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts"]]
+        return hosts[:1] == [self.host]
+
+    @property
+    def is_halted(self):
+        """Whether a member of the deployment has failed. The run then changes no other member."""
+        return self.deployment_name in self.select_deployments(self.failed_hosts)
+
+    def describe_rollout(self):
+        """Return the conditions of tasks/converge.yml and tasks/settle.yml."""
+        is_active, moved = not self.is_halted, self.due["moved_primaries"]
+        # Another instance on the machine may have changed the packages since this one was observed.
+        missing = packages.wanted(self.package_names, self.observed["facts"]["packages"], self["redis_version"])
+        differs = self.observed["instance"]["differs"] or missing or self.deployment_name in moved
+        configured, pending = self.get_result("__redis_configured"), self.list_pending("__redis_configured")
+        has_changes = self.deployment_name in self.changed_deployments or self.deployment_name in self.due["clusters"]
+        has_restarts = self.is_rolling and bool(pending)
+        return {
+            "configures": is_active and bool(differs),
+            "settles": (has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
+            "forms_cluster": is_active and self.mode.has_slots and self.is_leader,
+            "waits_for_sync": self.mode.replicated and bool(configured.get("changed")),
+            # An instance whose restart is postponed may still listen on its previous address.
+            "verified_hosts": [
+                host
+                for host in self["ansible_play_hosts"]
+                if host in self.due["instances"] and (self.is_rolling or host not in pending)
+            ],
+        }
+
+    def describe_restart(self):
+        """Return {batches, batch, balances_cluster}. `batch` is this host's position in the rolling restart, or -1."""
+        if self.variables.get("__redis_forces_restart"):
+            nodes = self.deployments[self["redis_restart"]]["nodes"]
+            hosts = [node["host"] for node in nodes if node["host"] in self["ansible_play_hosts_all"]]
+        else:
+            hosts = self.list_pending("__redis_configured") if self.is_rolling else []
+        queues = {
+            name: sorted({*members["instances"]} & {*hosts}, key=lambda host: (self._is_primary(host), host))
+            for name, members in self.check["members"].items()
+        }
+        queue = [] if self.is_halted else queues[self.deployment_name]
+        return {
+            "batches": list(range(max(map(len, queues.values())))),
+            "batch": queue.index(self.host) if self.host in queue else -1,
+            "balances_cluster": bool(queue) and self.mode.has_slots and self.is_leader,
+        }
+
+    def _is_primary(self, host):
+        """A host whose role is unknown counts as a primary, so it restarts last."""
+        results = (self.get_result("__redis_configured", host), self.get_result("__redis_observed", host).get("instance"))
+        return next((result["role"] for result in results if "role" in (result or {})), "primary") == "primary"

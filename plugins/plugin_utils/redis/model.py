@@ -1,0 +1,155 @@
+"""The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
+
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import model as firewall
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.backup_model import Backup
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import RedisHost, RedisInstance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.sentinel_model import Sentinel
+
+DEFAULT_GRACE_SECONDS = 300
+
+
+def describe_observation(variables):
+    """Return the options of cistern.core.observe for the instance, its backups and the Sentinel of a host."""
+    instance, sentinel = Backup(variables), Sentinel(variables)
+    if instance.host not in instance.groups["redis"] and instance.host not in instance.groups["redis_sentinel"]:
+        raise AnsibleError(
+            f"[REDIS_HOST_NOT_IN_GROUP] {instance.host} runs the Redis role, but the Redis group contains only other "
+            "hosts. Add it to that group, or name another group in cistern_groups."
+        )
+    if not instance.has_instance and not instance.has_sentinel:
+        return {}
+    request = {"files": instance.observed_files, "claims": instance.check["claims"].get(instance.host, {}), "due": {}}
+    if instance.has_sentinel:
+        request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_sentinel()}
+        request["due"]["sentinel"] = sentinel.describe_requirements(sentinel.package_names)
+    if instance.has_instance:
+        requirements = instance.describe_requirements(instance.package_names)
+        request |= {"packages": instance.package_names, "instance": instance.describe_instance()}
+        request["due"] |= {"packages": requirements, "instance": requirements}
+        if instance.is_backed_up:
+            request["backup"], request["due"]["backup"] = instance.describe_units(), {}
+        else:
+            request["due"]["backup_left"] = {"unit": instance.job_unit}
+    return request
+
+
+def describe_firewall_observation(variables):
+    """Return the firewall's options of cistern.core.observe, unless site.yml has already applied its rules."""
+    is_validated = "machines" in RedisHost(variables).get_result("__firewall_check")
+    return firewall.SPECS["observation"](variables) if is_validated and "__cistern_in_site" not in variables else {}
+
+
+def describe_sentinel_observation(variables):
+    sentinel = Sentinel(variables)
+    options = {"packages": sentinel.package_names, "files": sentinel.observed_files}
+    return {**options, "sentinel": sentinel.describe_sentinel()}
+
+
+def list_locks(variables):
+    """Return [{name, host}] for __redis_lock_targets (deployments or hosts), or else for the hosts with changes."""
+    host = RedisHost(variables)
+    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["hosts"]
+    return lock_candidates(host.check["members"], "redis", targets)
+
+
+def describe_switchover(variables):
+    """Return the host that runs redis_failover, and its passwords. The action rejects an invalid request."""
+    host = RedisHost(variables)
+    deployment = host.deployments.get(variables.get("redis_failover", ""), {})
+    members, candidate = [node["host"] for node in deployment.get("nodes", [])], variables.get("redis_failover_to")
+    name = candidate if candidate in members else next(iter(members), host.host)
+    password = host.inventory[name]["redis_password"]
+    return {"host": name, "password": password, "sentinel_password": host.get_sentinel_password(deployment)}
+
+
+def describe_removal(variables):
+    """Return the conditions and module options of tasks/remove.yml. `deployments` lacks the members that leave."""
+    instance, sentinel = Backup(variables), Sentinel(variables)
+    leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
+    affected = {node["deployment"] for node in leaving["instances"].values()}
+    stays = instance.has_instance and instance.deployment_name in affected
+    removal = {
+        "instance": {},
+        "backup": {},
+        "sentinel": {},
+        "start_guard_files": [instance.start_guard_file] if stays and instance.mode.linked else [],
+        "changes_cluster": bool(instance.has_instance and deployment.get("leaving") and instance.is_leader),
+        "verifies": stays and instance.is_leader,
+        "has_failed": not {*instance.failed_hosts}.isdisjoint(leaving["instances"]),
+    }
+    if node := leaving["instances"].get(instance.host):
+        removal["instance"] = {
+            "unit": instance.unit,
+            "conf": instance.conf_path,
+            "files": [file["path"] for file in instance.list_service_files()],
+            "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
+            "sentinel_password": instance.sentinel_password if deployment and instance.mode.replicated else "",
+        }
+        removal["backup"] = instance.describe_units(is_removed=True) if instance.is_backed_up else {}
+    if instance.host in leaving["sentinels"]:
+        monitored = [*instance.deployments.values(), *leaving["instances"].values()]
+        removal["sentinel"] = {
+            "unit": SENTINEL_UNIT,
+            "conf": SENTINEL_CONF,
+            "monitors": list(dict.fromkeys(each["monitor"] for each in monitored)),
+            "files": [file["path"] for file in sentinel.service_files],
+        }
+    return removal
+
+
+def describe_rotation(variables):
+    """Return the progress of a password rotation, from the results of all hosts."""
+    host = RedisHost(variables)
+    instances = host.collect_results("__redis_rotated").values()
+    # The users that still accept a password that the inventory no longer has
+    users = [user for result in instances for user in result.get("former", [])]
+    has_sentinels = any(result.get("former") for result in host.collect_results("__redis_sentinel_rotated").values())
+    applications = check_delivery(host.inventory, host.select_deployments(variables["ansible_play_hosts_all"]))
+    is_timed = str(variables.get("redis_rotate_seconds", "")) != ""
+    return {
+        "has_changes": bool(users) or has_sentinels or any(result.get("changed") for result in instances),
+        "affects_clients": has_sentinels or any(not user.startswith("cistern-") for user in users),
+        "grace_seconds": int(variables["redis_rotate_seconds"]) if is_timed else DEFAULT_GRACE_SECONDS,
+        "is_timed": is_timed,
+        "unreached_applications": applications["missing"],
+        "has_restarted_applications": applications["restarted"] and not is_timed,
+    }
+
+
+def _part(model, method):
+    return lambda variables: method(model(variables))
+
+
+SPECS = {
+    "observation": describe_observation,
+    "firewall_observation": describe_firewall_observation,
+    "locks": list_locks,
+    "tls_vulnerability": lambda variables: advisories.opened_by_tls(RedisHost(variables).observed["facts"]),
+    "server": _part(RedisInstance, RedisInstance.describe_server),
+    "instance": _part(RedisInstance, RedisInstance.describe_instance),
+    "packages": _part(RedisInstance, RedisInstance.describe_packages),
+    "certificates": _part(RedisInstance, RedisInstance.describe_certificates),
+    "rollout": _part(RedisInstance, RedisInstance.describe_rollout),
+    "restart": _part(RedisInstance, RedisInstance.describe_restart),
+    "application_rules": lambda variables: RedisInstance(variables).application_rules,
+    "sentinel": _part(Sentinel, Sentinel.describe_sentinel),
+    "sentinel_observation": describe_sentinel_observation,
+    "sentinel_packages": _part(Sentinel, Sentinel.describe_packages),
+    "sentinel_certificates": _part(Sentinel, Sentinel.describe_certificates),
+    "sentinel_rollout": _part(Sentinel, Sentinel.describe_rollout),
+    "backup": _part(Backup, Backup.describe_backup),
+    "backup_units": _part(Backup, Backup.describe_units),
+    "backup_errors": _part(Backup, Backup.validate_backup_request),
+    "backup_listing": _part(Backup, Backup.describe_listing),
+    "restore": _part(Backup, Backup.describe_restore),
+    "restore_errors": _part(Backup, Backup.validate_restore_request),
+    "drill_errors": _part(Backup, Backup.validate_drill_request),
+    "switchover": describe_switchover,
+    "removal": describe_removal,
+    "rotation": describe_rotation,
+}

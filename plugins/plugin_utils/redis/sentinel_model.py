@@ -1,0 +1,232 @@
+"""The desired state of the Sentinel of one machine, which may monitor several deployments."""
+
+import functools
+import os.path
+import re
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import (
+    CONFIG_DIRECTORY,
+    DROP_IN_TEMPLATES,
+    TLS_PROTOCOLS,
+    RedisHost,
+    is_ip_address,
+    local_user,
+)
+
+HOOK_DIRECTORY = "/usr/local/lib/cistern"
+# {directive: (variable, installed script)}
+HOOKS = {
+    "notification-script": ("redis_sentinel_notification_script", f"{HOOK_DIRECTORY}/sentinel-notification"),
+    "client-reconfig-script": ("redis_sentinel_reconfig_script", f"{HOOK_DIRECTORY}/sentinel-reconfig"),
+}
+EXPORTER_RULES = "+ping +info +client|setname +sentinel|masters +sentinel|sentinels +sentinel|slaves +sentinel|ckquorum"
+
+
+class Sentinel(RedisHost):
+    @property
+    def monitored_names(self):
+        return self.check["sentinels"][self.host]["deployments"]
+
+    @functools.cached_property
+    def monitored(self):
+        return [self.deployments[name] for name in self.monitored_names]
+
+    @property
+    def report(self):
+        """The latest observation of this host. The role observes a Sentinel again after its instances have changed."""
+        result = self.get_result("__redis_sentinel_observed")
+        return result if "sentinel" in result else self.observed
+
+    # TLS. A Sentinel uses it for all of its deployments or for none, and they share one CA.
+
+    @property
+    def uses_tls(self):
+        return tls.links(self.monitored[0]["tls"])
+
+    @property
+    def tls_deployments(self):
+        """A Sentinel receives its certificate one step of the transition before it uses TLS."""
+        return [deployment for deployment in self.monitored if deployment["tls"] != tls.OFF]
+
+    @property
+    def client_authentication(self):
+        """The value of tls-auth-clients: that of the deployments if they agree."""
+        values = {deployment["clients"] for deployment in self.tls_deployments}
+        return values.pop() if len(values) == 1 else "optional"
+
+    @property
+    def authority(self):
+        first = self.tls_deployments[0]
+        return self.describe_authority(first["name"], first["nodes"][0]["host"])
+
+    @functools.cached_property
+    def certificate(self):
+        if not self.tls_deployments:
+            return {}
+        return self.describe_certificate(
+            self.authority,
+            self.tls_deployments[0]["name"],
+            "sentinel",
+            self["redis_sentinel_bind"],
+            self.report.get("sentinel", {}).get("certificate", ""),
+            self.client_authentication,
+            self.variables.get(tls.ROTATE) in self.monitored_names,
+        )
+
+    def describe_certificates(self):
+        if not self.tls_deployments:
+            return {"is_needed": False, "reason": "", "client_reason": ""}
+        return self.describe_issuing(self.report["sentinel"], self.tls_deployments, self.authority, self.certificate)
+
+    # sentinel.conf
+
+    @property
+    def settings(self):
+        settings = {
+            "bind": self["redis_sentinel_bind"],
+            "port": 0 if self.uses_tls else self["redis_sentinel_port"],
+            "protected-mode": True,
+            "requirepass": self["redis_sentinel_password"],
+            "dir": "/var/lib/redis",
+            "logfile": self["redis_sentinel_log_file"],
+            "pidfile": "/run/sentinel/redis-sentinel.pid",
+        }
+        if not self.uses_tls:
+            return settings
+        ciphers, *others = (deployment["tls_settings"] for deployment in self.tls_deployments)
+        return {
+            **settings,
+            "tls-port": self["redis_sentinel_tls_port"],
+            "tls-replication": True,
+            "tls-auth-clients": self.client_authentication,
+            **certificates.to_settings(self.certificate),
+            "tls-protocols": TLS_PROTOCOLS,
+            **(ciphers if all(other == ciphers for other in others) else {}),
+        }
+
+    @property
+    def global_options(self):
+        """The `sentinel` directives that do not belong to a monitor."""
+        announced = next(each for each in self.monitored[0]["sentinels"] if each["host"] == self.host)
+        peers = [each["address"] for one in self.monitored for each in [*one["nodes"], *one["sentinels"]]]
+        uses_names = "no" if all(map(is_ip_address, [self["redis_address"], *peers])) else "yes"
+        return {
+            "sentinel-pass": self["redis_sentinel_password"],
+            "announce-ip": announced["address"],
+            "announce-port": announced["port"],
+            "resolve-hostnames": uses_names,
+            "announce-hostnames": uses_names,
+        }
+
+    def _describe_monitor(self, deployment):
+        """A Sentinel-only host lacks the variables of the deployment, so they come from its first instance."""
+        variables = self.inventory[deployment["nodes"][0]["host"]]
+        settings = schema.merge_monitor_settings(variables["redis_sentinel_config"])
+        password, has_default_user = variables["redis_password"], boolean(variables["redis_default_user"], strict=False)
+        if not has_default_user:
+            settings["auth-user"] = users.SENTINEL
+        return {
+            "name": deployment["monitor"],
+            "deployment": deployment["name"],
+            **{key: deployment[key] for key in ("mode", "quorum", "initial", "nodes", "sentinels")},
+            "auth_pass": password if has_default_user else users.link_password(password, users.SENTINEL),
+            "password": password,
+            "settings": {name: str(value) for name, value in settings.items() if value is not None},
+        }
+
+    def _list_retired_monitors(self):
+        """Return {name, endpoint} for each endpoint of the inventory that this Sentinel must not monitor."""
+        nodes = [{**node, "monitor": each["monitor"]} for each in self.deployments.values() for node in each["nodes"]]
+        wanted = {deployment["monitor"] for deployment in self.monitored}
+        return [
+            {"name": node["monitor"], "endpoint": node[key]}
+            for node in [*nodes, *self.check["leaving"]["instances"].values()]
+            for key in ("endpoint", "other")
+            if key in node and node["monitor"] not in wanted
+        ]
+
+    # Files
+
+    @property
+    def has_custom_log(self):
+        """Whether the log file is outside the package's logrotate rule."""
+        path = self["redis_sentinel_log_file"]
+        return path != "" and not re.match(r"/var/log/redis/redis-sentinel[^/]*\.log$", path)
+
+    @property
+    def service_files(self):
+        """The files that are removed with the Sentinel."""
+        drop_ins = f"etc/systemd/system/{SENTINEL_UNIT}.d"
+        sandbox = f"{DROP_IN_TEMPLATES}/cistern-sandbox.conf.j2"
+        logrotate = {"template": "etc/logrotate.d/redis-sentinel.j2", "absent": not self.has_custom_log}
+        return [
+            managed_file(f"/{drop_ins}/cistern.conf", template=f"{drop_ins}/cistern.conf.j2", unit=True),
+            managed_file(f"/{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
+            managed_file("/etc/logrotate.d/redis-sentinel-cistern", **logrotate),
+            *([] if self.has_instance else self.upgrade_files),
+        ]
+
+    @property
+    def files(self):
+        files = self.service_files
+        if any(self[variable] for variable, _path in HOOKS.values()):
+            files += [managed_file(HOOK_DIRECTORY, "0755")]
+        if self.has_custom_log:
+            files += [managed_file(os.path.dirname(self["redis_sentinel_log_file"]), "2750", "redis", "adm")]
+        files += [managed_file(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()]
+        for deployment in self.tls_deployments:
+            files += certificates.shared(deployment, self.authority, self.uses_tls)
+        return files + ([] if self.has_instance else [CONFIG_DIRECTORY])
+
+    # Module arguments
+
+    @property
+    def package_names(self):
+        return ["redis-sentinel", "redis-tools", *(["python3-cryptography"] if self.tls_deployments else [])]
+
+    def describe_packages(self):
+        return self.describe_installation(self.package_names, self.report["facts"])
+
+    def describe_sentinel(self):
+        """Return the `sentinel` option of redis_sentinel and observe, with unrendered files."""
+        values = {"settings": self.settings, "options": self.global_options}
+        has_exporter = self.is_monitored and self.is_enabled("monitoring_sentinels")
+        return {
+            "unit": SENTINEL_UNIT,
+            "conf": managed_file(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
+            "files": self.files,
+            "password": self["redis_sentinel_password"],
+            "users": [local_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
+            "certificate": self.certificate,
+            "hooks": {directive: path if self[variable] else "" for directive, (variable, path) in HOOKS.items()},
+            "deployments": [self._describe_monitor(deployment) for deployment in self.monitored],
+            "me": "{address} {port}".format(**self.check["sentinels"][self.host]),
+            "retired": self._list_retired_monitors(),
+        }
+
+    def describe_rollout(self):
+        """Return the conditions of tasks/sentinel*.yml."""
+        missing = packages.wanted(self.package_names, self.report["facts"]["packages"], self["redis_version"])
+        results = self.collect_results("__redis_sentinel_changed")
+        pending = [] if self.is_rolling else self.list_pending("__redis_sentinel_changed")
+        return {
+            "is_halted": {*self.monitored_names} <= self.select_deployments(self.failed_hosts),
+            "differs": self.report["sentinel"]["differs"] or bool(missing),
+            "has_changed_instances": not self.changed_deployments.isdisjoint(self.monitored_names),
+            "is_first": any(deployment["sentinels"][0]["host"] == self.host for deployment in self.monitored),
+            # [phase, host] for the phases that one Sentinel runs at a time
+            "serial_phases": [
+                [phase, host]
+                for phase in ("move", "restart", "reset")
+                for host in self["ansible_play_hosts"]
+                if host in self.due["sentinels"] and phase in results.get(host, {}).get("phases", [])
+            ],
+            # A Sentinel whose restart is postponed may still listen on its previous address.
+            "verified_hosts": [
+                host for host in self.due["reached"] if host in self["ansible_play_hosts"] and host not in pending
+            ],
+        }

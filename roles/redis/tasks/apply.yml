@@ -1,0 +1,27 @@
+---
+- name: Lock the deployment
+  ansible.builtin.import_tasks: lock.yml
+
+# A new member must be allowed in before it connects to its peers.
+- name: Apply the firewall rules
+  ansible.builtin.include_role: {name: firewall, tasks_from: apply, rolespec_validate: false, apply: {tags: [redis, firewall]}}
+  when: __redis_observed.due.firewall | default(false) or __redis_observed.due.firewall_left | default(false)
+  tags: [redis, firewall]
+
+- name: Converge the instance
+  ansible.builtin.include_tasks: converge.yml
+  when: inventory_hostname in __redis_due.due.instances
+  tags: [always]
+
+- name: Converge the Sentinel
+  ansible.builtin.include_tasks: sentinel.yml
+  when: inventory_hostname in __redis_due.due.sentinels and not __redis_sentinel_rollout.is_halted
+  tags: [always]
+
+- name: Converge the backup jobs
+  ansible.builtin.include_tasks: {file: backup_jobs.yml, apply: {tags: [redis, redis_backup]}}
+  when: inventory_hostname in __redis_check.instances and __redis_backup.is_needed
+  tags: [redis, redis_backup]
+
+- name: Check the deployment
+  ansible.builtin.import_tasks: verify.yml

@@ -1,0 +1,32 @@
+---
+# Installs the backup jobs, or removes them if redis_backup is no longer set.
+
+- name: Configure the backup jobs
+  cistern.core.systemd_units:
+    service: "{{ __redis_backup_units }}"
+    waits: true
+  register: __redis_backup_installed
+
+- name: Install missing packages first
+  when: __redis_backup_installed.missing != []
+  block:
+    - name: Install the backup packages
+      ansible.builtin.apt:
+        name: "{{ __redis_backup_installed.missing }}"
+        state: present
+        install_recommends: false
+        update_cache: true
+        cache_valid_time: "{{ 3600 if __redis_backup_installed.unseen == '' else 0 }}"
+        lock_timeout: 600
+      when: not ansible_check_mode or __redis_backup_installed.unseen == ''
+
+    - name: Warn that package versions are unknown in check mode
+      ansible.builtin.debug:
+        msg: >-
+          [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of {{ __redis_backup_installed.missing | join(', ') }} are not known yet:
+          {{ __redis_backup_installed.unseen }}
+      when: ansible_check_mode and __redis_backup_installed.unseen != ''
+
+    - name: Configure the backup jobs after installing their packages
+      cistern.core.systemd_units:
+        service: "{{ __redis_backup_units }}"

@@ -1,0 +1,40 @@
+---
+# The desired state, from plugins/plugin_utils/redis/model.py. Each part is evaluated when a task uses it.
+
+# -- The Redis instance
+# conf, port, deployment, is_linked, is_cluster, is_leader and the derived passwords
+__redis_server: "{{ lookup('cistern.core.spec', 'redis.server') }}"
+# The `instance` option of redis_config
+__redis_instance: "{{ lookup('cistern.core.spec', 'redis.instance') }}"
+# The input of tasks/packages*.yml
+__redis_packages: "{{ lookup('cistern.core.spec', 'redis.packages') }}"
+# The input of tasks/certificates.yml
+__redis_certificates: "{{ lookup('cistern.core.spec', 'redis.certificates') }}"
+# The conditions of tasks/converge.yml and tasks/settle.yml
+__redis_rollout: "{{ lookup('cistern.core.spec', 'redis.rollout') }}"
+# The batches of the rolling restart, and this host's batch
+__redis_restart: "{{ lookup('cistern.core.spec', 'redis.restart') }}"
+
+# -- The Sentinel
+# The `sentinel` option of redis_sentinel
+__redis_sentinel: "{{ lookup('cistern.core.spec', 'redis.sentinel') }}"
+# The input of tasks/packages*.yml
+__redis_sentinel_packages: "{{ lookup('cistern.core.spec', 'redis.sentinel_packages') }}"
+# The input of tasks/certificates.yml
+__redis_sentinel_certificates: "{{ lookup('cistern.core.spec', 'redis.sentinel_certificates') }}"
+# The conditions of tasks/sentinel*.yml
+__redis_sentinel_rollout: "{{ lookup('cistern.core.spec', 'redis.sentinel_rollout') }}"
+
+# -- Backups and operations
+# The names of the backup jobs, and whether the host has or needs them
+__redis_backup: "{{ lookup('cistern.core.spec', 'redis.backup') }}"
+# The options of systemd_units
+__redis_backup_units: "{{ lookup('cistern.core.spec', 'redis.backup_units') }}"
+# The options of redis_restore, and the conditions of tasks/restore.yml
+__redis_restore: "{{ lookup('cistern.core.spec', 'redis.restore') }}"
+# The host that runs redis_failover, and its passwords
+__redis_switchover: "{{ lookup('cistern.core.spec', 'redis.switchover') }}"
+# The options and conditions of tasks/remove.yml
+__redis_removal: "{{ lookup('cistern.core.spec', 'redis.removal') }}"
+# The progress of a password rotation
+__redis_rotation: "{{ lookup('cistern.core.spec', 'redis.rotation') }}"
