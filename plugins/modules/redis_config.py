@@ -71,6 +71,16 @@ options:
     description: The first series that knows a directive; lines that the installed server is too old for are left out.
     type: dict
     default: {}
+  baseline:
+    description: Lines of O(conf) that are left out if an included file sets the same directive.
+    type: list
+    elements: str
+    default: []
+  template_errors:
+    description: Reasons why the controller refused a custom template. If there are any, the module fails with them.
+    type: list
+    elements: str
+    default: []
   phase:
     description:
       - V(change) does everything but a restart, and tells in C(pending) what waits for one.
@@ -188,6 +198,8 @@ def join(module, want: Want):
 def main():
     os.umask(0o022)  # the session's may keep services from what is made for them
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+    if module.params["template_errors"]:
+        module.fail_json(msg="\n".join(module.params["template_errors"]))
     want = wanted(module.params, module.params["phase"])
     try:
         if want["phase"] in ("join", "prove"):

@@ -93,6 +93,7 @@ class RoleVariables:
         """Return one of the role's file descriptions with `content` instead of `template` or `source`."""
         file = dict(file)
         template, source = file.pop("template", None), file.pop("source", None)
+        self.values |= file.pop("vars", {})
         if template and not file.get("absent"):
             file["content"] = self.evaluate((ROOT / "roles" / self.role / "templates" / template).read_text())
         elif source and not file.get("absent"):

@@ -56,7 +56,7 @@ def reported(text, users=()):
     and defaults are the server's business, not ours. It takes about 20 ms. Raises Unusable where the server refuses.
     """
     found: dict = {}
-    text = redis_include.expanded(text, redis_server.USER)
+    text = _expand_includes(text)
     for name, args, line in redis_conf.directives(text):
         if args is None:
             raise Unusable(f"unbalanced quotes in: {redis_conf.masked(line).strip()}")
@@ -69,6 +69,18 @@ def reported(text, users=()):
     for name, default in _NOT_IN_SHADOW.items():
         settings[name] = _as_reported(name, " ".join(found[name][-1])) if name in found else default
     return version, settings
+
+
+def _expand_includes(text):
+    """Return the text with its included files in place.
+
+    After an include, each save line replaces the previous ones (Redis 7, setConfigSaveOption in src/config.c), and
+    CONFIG REWRITE appends such lines. An empty include has the same effect on the temporary server.
+    """
+    lines = [f"{line}\n" for line in redis_conf.lines_of(text)]
+    end = max((number for number, line in enumerate(lines, 1) if redis_conf.value(line, "include")), default=0)
+    head = redis_include.expanded("".join(lines[:end]), redis_server.USER)
+    return head + (f"include {os.devnull}\n" if end else "") + "".join(lines[end:])
 
 
 @functools.cache

@@ -43,6 +43,8 @@ def read(inventory, name, facts=None, observed=None):
         authority=str(own["values"].get("redis_ca_dir") or default),
         shows=None if "demands" not in instance else instance["demands"] or not instance["client_certificate"],
         demands=instance.get("demands", False),
+        # Only for validation against the hosts. Alert rules must not depend on whether a run has inspected Redis.
+        baseline_overrides=instance.get("baseline_overrides", {}) if facts else {},
     )
 
 
@@ -75,6 +77,8 @@ class Instance(typing.NamedTuple):
     authority: str = ""
     shows: typing.Optional[bool] = None
     demands: bool = False
+    # Reported by the host: the values with which included files or a custom template replace the baseline.
+    baseline_overrides: dict = {}
 
     def get(self, variable, options):
         value = self.values.get(variable)
@@ -171,7 +175,7 @@ class Instance(typing.NamedTuple):
 
     def directives(self):
         """Return the effective settings, without the computed ones."""
-        merged = {**self.baseline, **self.mode_baseline.get(self.mode(), {})}
+        merged = {**self.baseline, **self.mode_baseline.get(self.mode(), {}), **self.baseline_overrides}
         for values in self.layers().values():
             merged.update(values)
         return merged

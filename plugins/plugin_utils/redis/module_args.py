@@ -2,16 +2,27 @@
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema, users
 
 
 def instance(action, variables, args):
-    """Return the options of an instance; its files have `template`."""
+    """Return the options of an instance; its files have `template`.
+
+    `conf` has the default template and `vars: {settings}`. `conf_template` is the operator's template, or "".
+    `baseline` contains the baseline settings whose directives the inventory does not set.
+    """
     [conf] = rendered(action, variables, [args["conf"]], "redis")
     conf["secret_content"] = conf.pop("content")
+    errors: list[str] = []
+    if args["conf_template"]:
+        text, errors = conf_template.build(action, args["conf_template"], args["conf"]["vars"], args["baseline"])
+        # The host is still inspected, with the default template, so that one refusal lists all errors of the run.
+        conf["secret_content"] = conf["secret_content"] if errors else text
     return {
-        **args,
+        **{name: value for name, value in args.items() if name != "conf_template"},
         "conf": conf,
+        "template_errors": errors,
+        "baseline": directives.to_lines(args["baseline"], schema.load()),
         "files": rendered(action, variables, args["files"], "redis"),
         "immutable": schema.immutable(),
         "aliases": schema.aliases(),

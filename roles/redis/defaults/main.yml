@@ -27,6 +27,7 @@ redis_unattended_upgrades: false
 redis_config: {}
 redis_group_config: {}
 redis_host_config: {}
+redis_conf_template: ''
 
 # -- who else may log in, and what they may do; and whether others than these may stay
 redis_default_user: true

@@ -114,6 +114,14 @@ argument_specs:
         description: Settings of a single host, laid over O(redis_group_config).
         type: dict
         default: {}
+      redis_conf_template:
+        description:
+          - Your own template for redis.conf. Empty selects the role's template.
+          - An absolute path, or a path in the C(templates) directory of the playbook or the calling role.
+          - The template receives the dictionary C(settings). It is refused if it omits or changes a directive that the
+            inventory or the role sets, other than the baseline.
+        type: str
+        default: ''
       redis_sentinel_master_name:
         description:
           - The name under which Sentinels monitor the deployment and clients look up its primary.

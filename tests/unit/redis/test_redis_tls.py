@@ -174,6 +174,7 @@ def test_a_run_is_told_of_certificates_that_are_due_where_nothing_answers(monkey
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
+    want |= {"baseline": [], "aliases": {}, "template_errors": []}
     for found in (drift.drift(want), sentinel_drift.drift(want)):
         assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
         assert found["trusts"] is False

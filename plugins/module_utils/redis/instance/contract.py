@@ -33,6 +33,10 @@ class Want(typing.TypedDict):
     immutable: typing.Any
     # {other name: name}
     aliases: dict[str, str]
+    # lines of `conf` that included files may override
+    baseline: list[str]
+    # reasons why redis_conf_template was refused
+    template_errors: list[str]
     users: list[User]
     # names of those that go, or redis_users.ALL
     former_users: list[str]

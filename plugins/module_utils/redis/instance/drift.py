@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import include 
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
+    baseline,
     cluster_node,
     endpoint_change,
     replication_risks,
@@ -36,8 +37,10 @@ def drift(want: Want) -> dict:
 
     `paths` are those that its configuration names, `wrong` what could not work there, as sentences.
     """
-    wrong = unreachable(want)
+    wrong = want["template_errors"] + unreachable(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.paths(want["conf"]["content"])}
+    if overrides := baseline.find_overrides(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
+        found["baseline_overrides"] = overrides
     try:
         have = observe(want, redis_server.Link())
         found |= replication_risks.describe_stopped(want, have)

@@ -6,6 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
 
 INSTANCE = {
@@ -22,6 +23,8 @@ INSTANCE = {
     "immutable": {"type": "dict", "required": True},
     "aliases": {"type": "dict", "default": {}},
     "since": {"type": "dict", "default": {}},
+    "baseline": {"type": "list", "elements": "str", "default": []},
+    "template_errors": {"type": "list", "elements": "str", "default": []},
     "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
     "former_users": {"type": "list", "elements": "str", "default": []},
     "deployment": {"type": "dict", "default": {}},
@@ -33,12 +36,14 @@ INSTANCE = {
 
 def wanted(params, phase) -> Want:
     """Return what is wanted of the instance in a phase; `observe` only looks, and waits for nobody."""
+    text = _known(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,
         "default_returns": False,
         **params,
         "users": redis_users.of_version(params["users"], redis_server.installed_version()),
-        "conf": {**params["conf"], "content": _known(params["conf"]["secret_content"], params["since"])},
+        "conf": {**params["conf"], "content": baseline.apply_includes(text, params["baseline"], params["aliases"])},
+        "baseline": redis_conf.lines_of(_known("\n".join(params["baseline"]), params["since"])),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.in_container())}
             for file in params["files"]

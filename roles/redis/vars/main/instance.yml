@@ -261,7 +261,11 @@ __redis_instance_args:
   deployment_name: "{{ redis_deployment }}"
   confirm: "{{ cistern_confirm | default([]) }}"
   unit: "{{ __redis_unit }}"
-  conf: "{{ __redis_conf }}"
+  conf: "{{ dict(__redis_conf, vars={'settings': __redis_settings}) }}"
+  conf_template: "{{ redis_conf_template }}"
+  baseline: >-
+    {{ dict((__redis_baseline | combine(__redis_mode_baseline[redis_mode])).items()
+            | rejectattr(0, 'in', redis_config | combine(redis_group_config, redis_host_config))) }}
   files: "{{ __redis_files }}"
   kernel: "{{ __redis_kernel if redis_kernel | bool and __redis_machine.is_owner else {} }}"
   addresses: "{{ redis_bind }}"

@@ -1,0 +1,69 @@
+"""Apply the precedence of settings on the host: the baseline, then included files, then the inventory.
+
+`baseline` contains the redis.conf lines of the baseline directives that the inventory does not set. `aliases` is
+{alias: directive}. Unreadable included files are skipped here and reported when the configuration is validated.
+"""
+
+from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+
+
+def apply_includes(text: str, baseline: list[str], aliases) -> str:
+    """Return the configuration with the baseline directives that included files set commented out.
+
+    The order of lines cannot express this, because save points accumulate.
+    """
+    included = _parse((line for path, _number, line in redis_include.locate_lines("", text) if path), aliases)
+    if not included:
+        return text
+    own = _parse(redis_conf.lines_of(text), aliases)
+    names = [name for name, rows in _parse(baseline, aliases).items() if name in included and own.get(name) == rows]
+    text = _comment_out(text, names, "Overridden by an included file")
+    if "save" in included and "save" in own and "save" not in names:
+        text = _comment_out(text, ["save"], "Moved to the end") + _format_final_save_points(own["save"])
+    return text
+
+
+def find_overrides(text: str, baseline: list[str], aliases) -> dict:
+    """Return {directive: effective value, or None if unset} where included files or a template replace the baseline."""
+    effective = _parse((line for _path, _number, line in redis_include.locate_lines("", text)), aliases)
+    values = {name: " ".join(rows[-1]) for name, rows in effective.items()}
+    names = [name for name, rows in _parse(baseline, aliases).items() if effective.get(name) != rows]
+    overrides: dict = {name: values.get(name) for name in names}
+    if overrides.get("save") is not None:
+        overrides["save"] = _list_save_points(effective["save"])
+        # Without snapshots, the controller would otherwise warn that the server has no persistence.
+        overrides |= {"appendonly": values["appendonly"].lower()} if "appendonly" in values else {}
+    return overrides
+
+
+def _parse(lines, aliases):
+    """Return {directive: the arguments of each of its lines}."""
+    found: dict = {}
+    for name, arguments, _line in redis_conf.directives("\n".join(lines)):
+        found.setdefault(aliases.get(name, name), []).append(arguments or [])
+    return found
+
+
+def _comment_out(text, names, reason):
+    lines = {line for name, _arguments, line in redis_conf.directives(text) if name in names}
+    return "".join(f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in redis_conf.lines_of(text))
+
+
+def _list_save_points(rows):
+    points: list[str] = []
+    for arguments in rows:
+        points = [*points, " ".join(arguments)] if any(arguments) else []
+    return points
+
+
+def _format_final_save_points(rows):
+    """Return lines that replace all earlier save points.
+
+    After an include, Redis 7 keeps only the last save line. Redis 6 accepts only one save point per line.
+    """
+    points = _list_save_points(rows)
+    if points and redis_server.is_installed() and redis_server.series(redis_server.installed_version()) >= [7, 0]:
+        points = [" ".join(points)]
+    return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

@@ -1,0 +1,112 @@
+"""Render the operator's own template for redis.conf, and verify that it contains the validated settings."""
+
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+from ansible.template import trust_as_template
+from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema, tls, variables
+
+# Modules recognize a managed file by MARK.
+HEADER = f"# {redis_conf.MARK} from redis_conf_template. The next run reverts manual changes.\n"
+# Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
+RESERVED = {
+    *variables.COMPUTED,
+    *redis_include.NOT_THERE,
+    *data_files.DEFAULTS,
+    *tls.COMPUTED,
+    *("tls-protocols", "tls-ciphers", "tls-ciphersuites", "include", "masteruser", "unixsocket"),
+    *("cluster-port", "cluster-announce-bus-port", "cluster-announce-tls-port"),
+}
+
+
+def build(action, name: str, template_vars: dict, baseline) -> tuple[str, list[str]]:
+    """Return the text of redis.conf from a custom template, and coded messages if it must not be used."""
+    try:
+        text = render(action, name, template_vars)
+    except AnsibleError as error:
+        return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
+    text = ("" if redis_conf.MARK in text else HEADER) + text.removesuffix("\n") + "\n"
+    return text, find_errors(text, template_vars["settings"], baseline)
+
+
+def render(action, name: str, template_vars: dict) -> str:
+    """Return the text of a template, which is found as by the template module. Raises AnsibleError.
+
+    The role's own templates come last, so that a copy of the default template may keep its name.
+    """
+    role = ROLES / "redis"
+    paths = [path for path in action._task.get_search_path() if not Path(path).resolve().is_relative_to(role)]
+    search_path = [*paths, action._loader.get_basedir(), str(role)]
+    own = {"ansible_search_path": search_path, "__name": name, "__vars": template_vars}
+    templar = action._templar.copy_with_new_env(available_variables={**action._templar.available_variables, **own})
+    expression = trust_as_template("lookup('ansible.builtin.template', __name, template_vars=__vars)")
+    return str(templar.evaluate_expression(expression) or "")
+
+
+def find_errors(text: str, settings: dict, baseline) -> list[str]:
+    """Return a coded message for each directive that a rendered template does not write as `settings` specifies.
+
+    The template may change or omit the directives named in `baseline`, and add any that are not RESERVED.
+    """
+    known = schema.load()
+    required = {name: value for name, value in settings.items() if name not in baseline}
+    expected, actual = _parse("\n".join(directives.to_lines(required, known))), _parse(text)
+    names = {directives.canonical(name, known) for name in required}
+    errors = []
+    for name in sorted(names):
+        if not _is_equal(name, expected.get(name, []), actual.get(name, [])):
+            errors.append(
+                f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format(name, actual)} in the rendered "
+                f"file, but must be {_format(name, expected)}. Write it from `settings` with cistern.core.redis_lines."
+            )
+    for name in sorted(RESERVED & actual.keys() - names):
+        default = directives.default(name, known, None) if name in known else None
+        if default is None or any(row != [default] for row in actual[name]):
+            errors.append(
+                f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. "
+                "Remove the line, and set it with the role's variables."
+            )
+    return errors + _find_order_errors(text, expected.keys() - {"include", "save"})
+
+
+def _parse(text):
+    """Return {directive: the arguments of each of its lines}. A line with unbalanced quotes has no arguments."""
+    found: dict = {}
+    for name, arguments, _line in redis_conf.directives(text):
+        found.setdefault(directives.canonical(name, schema.load()), []).append(arguments or [])
+    return found
+
+
+def _is_equal(name, expected, actual):
+    is_repeatable = schema.load().get(name, {"many": True}).get("many")
+    return actual == expected if is_repeatable else {*map(tuple, actual)} == {*map(tuple, expected)}
+
+
+def _format(name, parsed):
+    if name not in parsed:
+        return "absent"
+    return secrets.shown(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
+
+
+def _find_order_errors(text, protected):
+    names = [directives.canonical(name, schema.load()) for name, _arguments, _line in redis_conf.directives(text)]
+    includes = [index for index, name in enumerate(names) if name == "include"]
+    if not includes:
+        return []
+    errors = []
+    if early := sorted(protected & {*names[: includes[-1]]}):
+        errors.append(
+            f"[REDIS_TEMPLATE_ORDER] redis_conf_template: Included files could override {', '.join(early)}. "
+            "Write the include lines first."
+        )
+    if "save" in names[includes[0] :]:
+        errors.append(
+            "[REDIS_TEMPLATE_ORDER] redis_conf_template: Redis 7 keeps only the last save line after an include. "
+            "Write the save lines before the include lines."
+        )
+    return errors

@@ -1,0 +1,75 @@
+"""Precedence between the baseline, included files and the inventory (case B9)."""
+
+import pytest
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from local_keys import write_keys
+from messages import Message, raises
+
+
+@pytest.fixture
+def included(instance):
+    return instance.host.path("/etc/redis/local.conf")
+
+
+def test_included_file_overrides_only_the_baseline(instance, included, reconfigure):
+    def read_values():
+        return [instance.get_config(name) for name in ("maxmemory-policy", "save", "timeout", "loglevel")]
+
+    included.write_text("MAXMEMORY-POLICY noeviction\nsave 60 1\ntimeout 1\nrequirepass other\nport 1\n")
+    change, expected = {"include": str(included), "timeout": 300}, ["noeviction", "60 1", "300", "notice"]
+    assert reconfigure(change) == [Message("REDIS_SET_CONFIG", "noeviction"), Message("FILE_WRITE")]
+    assert read_values() == expected
+    assert instance.observe()["baseline_overrides"] == {"maxmemory-policy": "noeviction", "save": ["60 1"]}
+    for _ in range(2):
+        instance.service.restart()
+        assert read_values() == expected
+        instance.call("CONFIG REWRITE")
+        assert reconfigure(change) == []
+
+    instance.call("CONFIG SET", "maxmemory-policy", "allkeys-lru")
+    assert reconfigure(change) == [Message("REDIS_SET_CONFIG", ["maxmemory-policy", "allkeys-lru", "noeviction"])]
+
+    included.write_text("")
+    reconfigure(change)
+    instance.service.restart()
+    assert read_values() == ["allkeys-lru", "900 1 300 10 60 10000", "300", "notice"]
+
+
+def test_included_file_overrides_the_mode_baseline(network):
+    deployment = Deployment(network, redis_mode="replication", redis_config={"include": "/etc/redis/local.conf"})
+    [instance] = deployment.instances
+    included = instance.host.path("/etc/redis/local.conf")
+    included.parent.mkdir(parents=True, exist_ok=True)
+    included.write_text("repl-backlog-size 2mb\n")
+    deployment.converge()
+    assert instance.get_config("repl-backlog-size") == str(2 << 20)
+
+
+def test_save_points_of_the_inventory_replace_included_ones(instance, included, reconfigure):
+    included.write_text('save ""\nsave 5 5\n')
+    change = {"include": str(included), "save": ["100 1", "10 100"]}
+    reconfigure(change)
+    instance.service.restart()
+    assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
+
+
+def test_restores_included_save_points_that_config_rewrite_would_lose(instance, included, reconfigure):
+    """CONFIG REWRITE appends one line per point, and after an include Redis 7 keeps only the last line."""
+    included.write_text("save 100 1\nsave 10 100\n")
+    change = {"include": str(included)}
+    reconfigure(change)
+    instance.call("CONFIG REWRITE")
+    assert reconfigure(change) == [Message("FILE_WRITE")]
+    instance.service.restart()
+    assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
+
+
+def test_guard_evaluates_included_values(instance, included, reconfigure):
+    write_keys(instance)
+    before = instance.config_file.read_text()
+    for line, code in ("maxmemory 512kb", "REDIS_SETTING_EVICTS_KEYS"), ('save ""', "REDIS_SETTING_REDUCES_DURABILITY"):
+        included.write_text(f"{line}\n")
+        with raises(ModuleFailed, code):
+            reconfigure({"include": str(included)})
+    assert instance.config_file.read_text() == before

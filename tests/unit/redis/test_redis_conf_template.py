@@ -1,0 +1,159 @@
+"""The default template of redis.conf, and the validation of a custom one."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from local_role import ROOT, render_file
+from messages import Message
+
+MANAGED = {
+    "bind": ["127.0.0.1", "-::1"],
+    "port": 0,
+    "dir": "/srv/a b",
+    "logfile": "",
+    **dict.fromkeys(("requirepass", "masterauth"), 'se "cr" \\ {{ et }} #ä'),
+}
+BASELINE = {"timeout": 300, "maxmemory": "256mb"}
+SETTINGS = {**MANAGED, **BASELINE, "save": ["900 1", "60 5"], "include": "/a", "replica-priority": 5, "hz": None}
+OPTIONAL = {
+    "protected-mode": False,
+    "timeout": 0,
+    "maxmemory": 0,
+    "maxmemory-policy": "noeviction",
+    "save": [],
+    "appendonly": True,
+    "appendfsync": "no",
+    "loglevel": "debug",
+    "include": ["/b", "/a"],
+    "maxmemory-samples": 3,
+    "loadmodule": ["/z.so 1", "/a.so"],
+    "latency-tracking-info-percentiles": [],
+    "search.path": "'a b'",
+}
+
+
+def render_default(settings):
+    file = {"template": "etc/redis/redis.conf.j2", "vars": {"settings": settings}}
+    return render_file("redis", {"redis_deployment": "cache"}, file)["content"]
+
+
+@pytest.mark.parametrize(
+    "settings", [{}, OPTIONAL, dict.fromkeys(OPTIONAL), SETTINGS, {**SETTINGS, "include": []}, {"include": "/a"}]
+)
+def test_default_template_writes_each_line_once_in_a_valid_order(settings):
+    settings = {**MANAGED, **settings}
+    text = render_default(settings)
+    lines = [line for _name, _arguments, line in conf.directives(text)]
+    assert sorted(lines) == sorted(directives.to_lines(settings, schema.load()))
+    assert conf.MARK in text and conf_template.find_errors(text, settings, {}) == []
+
+
+@pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])
+def test_rejects_omitted_directive(name):
+    errors = conf_template.find_errors(conf.without(render_default(SETTINGS), [name]), SETTINGS, BASELINE)
+    assert errors == [Message("REDIS_TEMPLATE_MISMATCH", name, "absent")]
+
+
+@pytest.mark.parametrize(
+    ("line", "error"),
+    [
+        ("maxmemory 1gb\nmaxclients 50\nport 0\ndaemonize no\ndbfilename dump.rdb", None),
+        ("PORT 6379", ("REDIS_TEMPLATE_MISMATCH", "port")),
+        ('"requirepass" secret2', ("REDIS_TEMPLATE_MISMATCH", "requirepass")),
+        ("primaryauth 'secret2", ("REDIS_TEMPLATE_MISMATCH", "masterauth")),
+        ("slave-priority 0", ("REDIS_TEMPLATE_MISMATCH", "replica-priority")),
+        ("hz 20", ("REDIS_TEMPLATE_MISMATCH", "hz")),
+        ("slaveof a 1", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "replicaof")),
+        ("user default on >secret2", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "user")),
+        ("cluster-enabled yes", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "cluster-enabled")),
+        ("tls-auth-clients-user CN", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "tls-auth-clients-user")),
+        ("dbfilename other.rdb", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "dbfilename")),
+    ],
+)
+def test_validates_added_line_without_showing_secrets(line, error):
+    errors = conf_template.find_errors(f"{render_default(SETTINGS)}{line}\n", SETTINGS, BASELINE)
+    assert errors == ([Message(*error)] if error else [])
+    assert "secret2" not in str(errors) and "{{ et }}" not in str(errors)
+
+
+@pytest.mark.parametrize("name", ["requirepass", "save"])
+def test_rejects_directive_on_the_wrong_side_of_an_include(name):
+    text = render_default(SETTINGS)
+    parts = [conf.only(text, [name]), conf.without(text, [name])]
+    text = "".join(reversed(parts) if name == "save" else parts)
+    assert conf_template.find_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
+
+
+@pytest.mark.parametrize("mode", schema.baselines()["mode_baseline"])
+def test_included_file_overrides_every_baseline_directive(mode, tmp_path):
+    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.baselines())
+    settings, aliases = host.directives(), schema.aliases()
+    old_names = {name: alias for alias, name in aliases.items()}
+    (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
+    (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
+    lines = directives.to_lines(settings, schema.load())
+    text = baseline.apply_includes(
+        render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
+    )
+    assert conf.only(text, settings) == ""
+    observed = host._replace(baseline_overrides=baseline.find_overrides(text, lines, aliases))
+    assert observed.directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
+
+
+ACTION = """
+from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template
+import json
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        args = self._task.args
+        results = {name: conf_template.build(self, name, {"settings": args["settings"]}, {}) for name in args["names"]}
+        with open(args["output"], "w") as file:
+            json.dump(results, file)
+        return {}
+"""
+
+
+def test_finds_and_renders_templates_as_the_template_module_does(tmp_path):
+    extended = "{% include 'etc/redis/redis.conf.j2' %}\nhz {{ frequency }}\n"
+    plain = "# {{ ansible_managed }}\n{{ settings | cistern.core.redis_lines | join('\n') }}"
+    names = ["playbook.j2", "role.j2", f"{tmp_path}/absolute.j2", "missing.j2", "undefined.j2", "empty.j2"]
+    task = {"build": {"names": names, "settings": "{{ managed }}", "output": f"{tmp_path}/output"}}
+    variables = {"redis_deployment": "cache", "frequency": "{{ 4 * 5 }}"}
+    play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "vars_files": ["managed.yml"]}
+    files = {
+        "action_plugins/build.py": ACTION,
+        "play.yml": json.dumps([{**play, "roles": ["caller"]}]),
+        "managed.yml": f"managed: !unsafe {json.dumps(MANAGED)}",
+        "roles/caller/tasks/main.yml": json.dumps([{"include_role": {"name": "called"}}]),
+        "roles/called/tasks/main.yml": json.dumps([task]),
+        "templates/playbook.j2": extended,
+        "roles/caller/templates/role.j2": extended,
+        "absolute.j2": plain,
+        "templates/undefined.j2": "{{ nothing }}",
+        "templates/empty.j2": "",
+    }
+    for name, content in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(content)
+    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "localhost,", tmp_path / "play.yml"]
+    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+    playbook, role, absolute, missing, undefined, empty = json.loads((tmp_path / "output").read_text()).values()
+    assert playbook == role and role[1] == absolute[1] == []
+    assert role[0].split() == [*render_default(MANAGED).split(), "hz", "20"]
+    assert absolute[0].startswith(conf_template.HEADER) and absolute[0].endswith("\n")
+    assert missing[1] == [Message("REDIS_TEMPLATE_FAILED", "missing.j2")]
+    assert undefined[1] == [Message("REDIS_TEMPLATE_FAILED", "nothing")]
+    assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in empty[1]
