@@ -1,155 +1,90 @@
 ---
-# Everything that Cistern provisions, on every host of the inventory.
+# Provisions the whole data tier: firewall, Redis, Sentinel, backups, Citus, cache jobs and monitoring.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/site.yml
-#   ... --check --diff      prints what a run would do, and is the drift report
-#   ... --limit <host>      one host; the check still looks at all hosts of its machine
+#   ... --check --diff      reports drift and changes nothing
+#   ... --limit <host>      changes one host; validation still covers all hosts
 #
-# Tags: those of redis.yml and redis_backup.yml and citus.yml and cache.yml and monitoring.yml, such as redis, redis_configure, citus, citus_tables.
-# The checks run with every tag.
+# It validates all variables, inspects each host once, and runs the roles only where they have changes to make.
+# Tags: firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install, citus_configure,
+# citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring. Validation runs with every tag.
 
-# The whole inventory before the first host is contacted: a mistake in what comes last must not be found when the rest has been
-# changed. Then one question to a machine for everything that runs there, and the plays that follow leave alone those on which
-# nothing differs.
-- name: The inventory and the machines
-  hosts: "{{ ['redis', 'redis_sentinel', 'citus', 'monitoring'] | select('in', groups) | join(':') or 'redis' }}"
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
+- name: Provision the data tier
+  # A regular expression, because an inventory may lack some of these groups.
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
   gather_facts: false
   vars:
-    # the roles know the answer by this name
-    __redis_observed: "{{ __observed }}"
-    # Before the first Citus play, a missing CA counts as drift.
-    __cache_ca_may_be_missing: true
-    __site_is_redis: "{{ inventory_hostname in groups.redis | default([]) }}"
-    __site_is_citus: "{{ inventory_hostname in groups.citus | default([]) }}"
-    __site_doors: "{{ __firewall_check.machines[inventory_hostname].doors | default([]) }}"
-    __site_has:
-      packages: "{{ __site_is_redis }}"
-      instance: "{{ __site_is_redis }}"
-      sentinel: "{{ inventory_hostname in (__redis_check | default({})).sentinels | default([]) }}"
-      node: "{{ __site_is_citus }}"
-      cluster: "{{ __site_is_citus and __citus_observes_cluster }}"
-      tables: "{{ __site_is_citus and __citus_observes_tables }}"
-      cache: "{{ __site_is_redis }}"
-      backup: "{{ __site_is_redis and __redis_is_backed_up }}"
-      backup_left: "{{ __site_is_redis and not __redis_is_backed_up }}"
-      node_backup: "{{ __site_is_citus and __citus_is_backed_up }}"
-      exporters: "{{ 'monitoring' in groups and __monitoring_machine.is_owner }}"
-      firewall: "{{ __site_doors != [] and __firewall_machine.is_owner }}"
-      firewall_left: "{{ __site_doors == [] }}"
+    __cistern_in_site: true
+    __site_has: "{{ lookup('cistern.core.spec', 'site.groups') }}"
   tasks:
-    - name: Validate the inventory of Redis
-      ansible.builtin.import_role: {name: redis, tasks_from: validate, rolespec_validate: false}
-      when: "'redis' in groups"
+    - name: Validate and inspect
       tags: [always]
-
-    - name: Validate the key families of the caches
-      ansible.builtin.import_role: {name: cache, tasks_from: validate, rolespec_validate: false}
-      when: "'redis' in groups"
-      tags: [always]
-
-    - name: Validate the inventory of Citus
-      ansible.builtin.import_role: {name: citus, tasks_from: validate, rolespec_validate: false}
-      when: "'citus' in groups"
-      tags: [always]
-
-    - name: Validate the inventory of monitoring
-      ansible.builtin.import_role: {name: monitoring, tasks_from: validate, rolespec_validate: false}
-      when: "'monitoring' in groups"
-      tags: [always]
-
-    - name: Validate the inventory of the firewall
-      ansible.builtin.import_role: {name: firewall, tasks_from: validate, rolespec_validate: false}
-      tags: [always]
-
-    - name: Observe the machine, and whether anything differs
-      cistern.core.observe:
-        packages: __redis_packages if __site_has.instance else __redis_sentinel_packages if __site_has.sentinel else []
-        files: __redis_observed_files if __site_has.instance or __site_has.sentinel else []
-        claims: (__redis_check | default({})).claims[inventory_hostname] | default({})
-        has: __site_has
-        instance: __redis_instance_args
-        sentinel: __redis_sentinel_args
-        node: __citus_node_args
-        cluster: __citus_cluster_args
-        tables: __citus_tables_args
-        cache: __cache_units_args
-        backup: __redis_backup_units_args
-        node_backup: __citus_backup_units_args
-        exporters: dict(__monitoring_units_args, **__monitoring_waits)
-        firewall: __firewall_units_args
-        due:
-          packages: __redis_due_args.instance
-          instance: __redis_due_args.instance
-          sentinel: __redis_due_args.sentinel
-          node: __citus_due_args
-          cache: "{'has_files': __cache_warm_from_files != []}"
-          backup: {}
-          backup_left: {unit: "{{ __redis_backup_unit }}"}
-          exporters: {}
-          firewall: {}
-          firewall_left: {}
-      register: __observed
       check_mode: false
-      tags: [always]
+      block:
+        - name: Validate the Redis variables
+          cistern.core.redis_check:
+          register: __redis_check
+          run_once: true
+          when: __site_has.redis
 
-    - name: Validate the inventory of Redis against the machines
-      cistern.core.redis_check: {machines: true, observed: __observed}
-      run_once: true
-      check_mode: false
-      when: "'redis' in groups"
-      tags: [always]
+        - name: Validate the cache variables
+          cistern.core.cache_check:
+          register: __cache_check
+          run_once: true
+          when: __site_has.redis
 
-    - name: Validate the inventory of Citus against the machines
-      cistern.core.citus_check: {machines: true, observed: __observed, confirm: "{{ cistern_confirm | default([]) }}"}
-      run_once: true
-      check_mode: false
-      when: "'citus' in groups"
-      tags: [always]
+        - name: Validate the Citus variables
+          cistern.core.citus_check:
+          register: __citus_check
+          run_once: true
+          when: __site_has.citus
 
-- name: Lock the deployments that need changes
-  hosts: "{{ hostvars | default({}) | cistern.core.site_due(['redis', 'redis_sentinel', 'citus'] | select('in', groups) | join(':') or 'all:!all', groups) }}"
-  become: true
-  gather_facts: false
-  tasks:
-    - name: Lock the Redis deployments
-      ansible.builtin.include_role: {name: redis, tasks_from: lock, rolespec_validate: false}
-      vars:
-        __redis_lock_targets: "{{ ansible_play_hosts_all }}"
-      when: "'redis' in groups"
-      run_once: true
-      tags: [always]
+        - name: Validate the monitoring variables
+          cistern.core.monitoring_check:
+          register: __monitoring_check
+          run_once: true
+          when: __site_has.monitoring
 
-    - name: Lock the Citus cluster
-      ansible.builtin.include_role: {name: citus, tasks_from: lock, rolespec_validate: false}
-      when: groups.citus | default([]) | intersect(ansible_play_hosts_all) != []
-      run_once: true
-      tags: [always]
+        - name: Validate the firewall variables
+          cistern.core.firewall_check:
+          register: __firewall_check
+          run_once: true
 
-# before a host that joins speaks to the others
-- name: Firewall
-  ansible.builtin.import_playbook: firewall.yml
+        - name: Inspect the host
+          cistern.core.observe:
+            requests: "{{ lookup('cistern.core.spec', 'site.observations') }}"
+          vars:
+            # The Citus role has not created its CA yet, so a missing CA counts as drift.
+            __cache_ca_may_be_missing: true
+          register: __observed
 
-- name: Redis
-  ansible.builtin.import_playbook: redis.yml
-  vars: {__health_is_stated_later: true}
+        - name: Check the desired state of Redis against the hosts
+          cistern.core.redis_check: {machines: true, observed: __observed}
+          run_once: true
+          when: __site_has.redis
 
-- name: Backups of Redis
-  ansible.builtin.import_playbook: redis_backup.yml
-  vars: {__health_is_stated_later: true}
+        - name: Check the desired state of Citus against the hosts
+          cistern.core.citus_check: {machines: true, observed: __observed, confirm: "{{ cistern_confirm | default([]) }}"}
+          run_once: true
+          when: __site_has.citus
 
-- name: Citus
-  ansible.builtin.import_playbook: citus.yml
-  vars: {__health_is_stated_later: true}
+        - name: Select the hosts that need changes
+          ansible.builtin.set_fact:
+            __site_hosts: "{{ lookup('cistern.core.spec', 'site.changing_hosts') }}"
+          run_once: true
 
-# Cache warming needs the CA that the Citus play creates.
-- name: Cache
-  ansible.builtin.import_playbook: cache.yml
-  vars: {__health_is_stated_later: true}
+    # The roles' tasks have their own tags. These are repeated here for --list-tags.
+    - name: Apply the roles
+      ansible.builtin.include_tasks: tasks/apply_roles.yml
+      when: __site_hosts != {}
+      tags: [always, firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install,
+             citus_configure, citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring]
 
-- name: Monitoring
-  ansible.builtin.import_playbook: monitoring.yml
-  vars: {__health_is_stated_later: true}
-
-- name: Health
-  ansible.builtin.import_playbook: health.yml
+    - name: Report the result
+      ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
+      tags: [always, health]

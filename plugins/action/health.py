@@ -1,17 +1,21 @@
-"""Report the health verdict at the end of a run. Contacts no host."""
+"""Report the health verdict and a summary of each deployment at the end of a run. Contacts no host."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ansible_collections.cistern.core.plugins.plugin_utils.site import summary
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """Fails on critical problems and, with `strict`, on warnings."""
 
     _requires_connection = False
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        hostvars = task_vars["hostvars"]
-        hosts = {name: hostvars.raw_get(name) for name in task_vars["ansible_play_hosts_all"]}
-        return {"changed": False, **health.verdict(hosts, boolean(self._task.args.get("strict", False)))}
+    def execute(self, args, task_vars):
+        inventory = hostvars.resolve(self._templar, task_vars).inventory
+        hosts = {name: dict(inventory.source.get_registers(name)) for name in task_vars["ansible_play_hosts_all"]}
+        for deployment, members in task_vars.get("__redis_check", {}).get("members", {}).items():
+            for name in hosts.keys() & members["instances"]:
+                hosts[name]["redis_deployment"] = deployment
+        result = {"changed": False, **health.verdict(hosts, boolean(args.get("strict", False)))}
+        return result if result.get("failed") else {**result, "report": summary.describe(inventory, result["health"])}

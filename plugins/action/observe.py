@@ -1,21 +1,20 @@
 """Render the files of all that runs on a machine, and observe it once: whether they are there and in effect."""
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.module_utils.host.files import differs_by_marks
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args as citus
-from ansible_collections.cistern.core.plugins.plugin_utils.common.evaluation import Variables
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
 
 
 def _units_of(role):
-    return lambda action, variables, args: {**args, "files": rendered(action, variables, args["files"], role)}
+    return lambda action, task_vars, args: {**args, "files": rendered(action, task_vars, args["files"], role)}
 
 
-def _as_it_is(_action, _variables, args):
+def _as_it_is(_action, _task_vars, args):
     return args
 
 
@@ -65,41 +64,33 @@ def _health_options(args, task_vars):
     return options
 
 
-class ActionModule(ActionBase):
-    """Takes the module's options; a part is as the action of its own module takes it.
+class ActionModule(ReportingAction):
+    """Takes `requests`, a list of dictionaries with the module's options, and merges them.
 
-    A text is an expression without braces, as in `when`, so that what several of them refer to is evaluated once.
-    `has` is {part: whether the machine has it}, and the others are not evaluated. `due` are {part: what DUE takes
-    beside the answer}; the verdicts are in `due` of the result. `files` are compared by their marks.
+    Each part has the form that the action of its own module takes. A request may also have `due`, which is {part: the
+    second argument of its function in DUE}. The result's `due` is {part: whether the host needs changes}.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        variables = Variables(self._templar, task_vars)
-        given = dict(self._task.args)
-        due = given.pop("due", {})
-        for request in given.pop("requests", []):
-            due, given = {**due, **request.get("due", {})}, {**given, **request}
-        given.pop("due", None)
-        files = variables.expression(given.pop("files", []))
-        has = variables.expression(given.pop("has", {}))
-        absent = {name for name, there in has.items() if not there}
-        args = {name: variables.expression(each) for name, each in given.items() if name not in absent}
-        for name in args.keys() & PARTS.keys():
-            args[name] = PARTS[name](self, variables, args[name])
-        args["files"] = [each["path"] for each in files]
-        args |= _health_options(args, task_vars)
-        result = self._execute_module(module_args=args, task_vars=task_vars)
+    def execute(self, args, task_vars):
+        requests = args["requests"]
+        if not requests:
+            return {"changed": False, "due": {}}
+        args = {name: value for request in requests for name, value in request.items() if name != "due"}
+        due = {name: value for request in requests for name, value in request.get("due", {}).items()}
+        files = args.get("files", [])
+        args |= {name: PARTS[name](self, task_vars, args[name]) for name in args.keys() & PARTS.keys()}
+        args |= {"files": [file["path"] for file in files], **_health_options(args, task_vars)}
+        result = super().execute(args, task_vars)
         if "facts" in result:
-            result["facts"]["differing_files"] = self._differing(files, result, task_vars)
-            due_args = {name: variables.expression(each) for name, each in due.items() if name not in absent}
-            result["due"] = {name: bool(DUE[name](result, each)) for name, each in due_args.items()}
+            result["facts"]["differing_files"] = self._find_differing(files, result["facts"], task_vars)
+            result["due"] = {name: bool(DUE[name](result, each)) for name, each in due.items()}
         return result
 
-    def _differing(self, files, result, task_vars):
-        """Return the paths of files that are not as wanted; what these say may depend on the answer, now known."""
-        have = result["facts"]["files"]
-        if any("template" in each and not each.get("absent") for each in files):
-            variables = Variables(self._templar, {**task_vars, self._task.register: result})
-            files = rendered(self, variables, variables.expression(self._task.args["files"]), "redis")
-        return [each["path"] for each in files if differs_by_marks(each, have.get(each["path"]))]
+    def _find_differing(self, files, host_facts, task_vars):
+        """Return the paths of the apt files that differ. A source may depend on the release, which is now known."""
+        files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts["release"]}} for file in files]
+        return [
+            file["path"]
+            for file in rendered(self, task_vars, files, "redis")
+            if differs_by_marks(file, host_facts["files"].get(file["path"]))
+        ]

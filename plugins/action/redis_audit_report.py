@@ -4,8 +4,9 @@ import json
 import os
 import time
 
-from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 
 
@@ -18,14 +19,13 @@ def _before(path):
         return {}
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """Reads what the module redis_audit has returned on each host, by the name of its register."""
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args, hostvars = self._task.args, task_vars["hostvars"]
+    def execute(self, args, task_vars):
+        inventory = hostvars.resolve(self._templar, task_vars).inventory
         audited = {
-            host: hostvars.raw_get(host).get(args["audited"]) or {} for host in task_vars["ansible_play_hosts_all"]
+            host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]
         }
         found = audit.together(args["deployments"], audited)
         if args.get("json"):

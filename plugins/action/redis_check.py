@@ -1,6 +1,7 @@
 """Validate the inventory of all Redis hosts, on the controller, before a machine is touched."""
 
-from ansible.module_utils.parsing.convert_bool import boolean
+import uuid
+
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
@@ -12,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import model  # noqa: F401 - compiled once, before Ansible forks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -20,25 +22,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import due,
 
 
 class ActionModule(InventoryCheck):
-    """With `machines`, also against what the hosts reported (the register `observed`); `due` is which a run goes
-    on with.
+    """With `machines`, also validates against the hosts' observations (the register `observed`), and returns `due`.
 
-    With `health`, a run that goes on with nobody says here what is not whole, strictly or not: no play follows for it.
-
-    `names` is the variable from which a verb takes its deployment. What redis_remove names is reported as leaving, and
-    the rest is validated and reported as it is without it.
+    `names` is the variable that contains the target of an operation. The hosts in redis_remove are returned as
+    `leaving`, and the rest is validated without them.
     """
 
     ROLE = "redis"
-
-    def run(self, tmp=None, task_vars=None):
-        found = super().run(tmp, task_vars)
-        strict, due = self._task.args.get("health"), found.get("due")
-        if strict is None or not due or due["instances"] or due["sentinels"]:
-            return found
-        hostvars, playing = task_vars["hostvars"], task_vars["ansible_play_hosts_all"]
-        stated = health.verdict({name: hostvars.raw_get(name) for name in playing}, boolean(strict))
-        return {**found, **stated, "warnings": [*found["warnings"], *stated.get("warnings", [])]}
 
     def validate(self):
         playing = self.vars["ansible_play_hosts_all"]
@@ -64,6 +54,9 @@ class ActionModule(InventoryCheck):
             applications = {name: uses.get("app_env_deployment") for name, uses in self._applications().items()}
             errors += redis_deployments.rotated_in_part(target, everything, applications, playing)
         errors += redis_users.missed(redis_deployments.by_deployment(instances), self._applications)
+        errors += redis_deployments.find_split_by_serial(
+            staying["deployments"], self.vars["ansible_play_batch"], self.vars["ansible_play_hosts"]
+        )
         if leaves:
             errors += redis_clusters.left_alone(staying["deployments"], playing)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
@@ -87,6 +80,8 @@ class ActionModule(InventoryCheck):
             errors,
             warnings,
             lambda: {
+                # Identifies the first check, so that a later play does not use this play's result of the second.
+                "id": self.vars["__redis_check"]["id"] if self._task.args.get("machines") else uuid.uuid4().hex,
                 "machines": redis_inventory.machines(
                     {each.name: each for each in [*instances, *sentinel_hosts]}.values(), playing
                 ),
@@ -106,9 +101,10 @@ class ActionModule(InventoryCheck):
         return self._task.args.get("observed", "__redis_observed")
 
     def _observed(self):
-        """Return {host: what it has reported}, of the hosts of this run."""
-        playing = self.vars["ansible_play_hosts_all"]
-        return {name: self.inventory.get_result(name, self._register()) for name in playing}
+        """Return {host: observation} for the hosts that run the role, and for those that have dropped out."""
+        active = {*self.vars["ansible_play_hosts"]}
+        results = {name: self.inventory.get_result(name, self._register()) for name in self.vars["ansible_play_hosts_all"]}
+        return {name: result for name, result in results.items() if result or name not in active}
 
     def _due(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
@@ -118,7 +114,9 @@ class ActionModule(InventoryCheck):
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
         found["unreachable"] = [name for name in observed if not self.find_report(name, self._register())]
-        return {**found, "hosts": hosts, "verify": select_verifiers(deployments, observed, found, applies)}
+        found["verify"] = select_verifiers(deployments, observed, found, applies)
+        others = [name for name, result in observed.items() if any(result.get("due", {}).values())]
+        return {**found, "hosts": hosts, "active": sorted({*hosts, *others, *found["verify"]})}
 
     def _check_authorities(self, servers, deployments):
         reports = {each.name: self.find_report(each.name, self._register()) for each in servers}

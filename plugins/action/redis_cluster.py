@@ -8,7 +8,6 @@ class ActionModule(Progress):
 
     KEYS = ("name", "nodes", "replicas", "rebalance", "leaving")
 
-    def run(self, tmp=None, task_vars=None):
-        cluster = self._task.args["cluster"]
-        self._task.args = {**self._task.args, "cluster": {key: cluster[key] for key in self.KEYS if key in cluster}}
-        return super().run(tmp, task_vars)
+    def execute(self, args, task_vars):
+        cluster = {key: value for key, value in args["cluster"].items() if key in self.KEYS}
+        return super().execute({**args, "cluster": cluster}, task_vars)

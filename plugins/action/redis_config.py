@@ -1,16 +1,12 @@
-"""Render the files of a Redis instance and hand them, with what the schema knows, to the module of the same name."""
+"""Render the files of a Redis instance and run the module of the same name."""
 
-from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.plugin_utils.common.evaluation import Variables
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args
 
 
-class ActionModule(ActionBase):
-    """Takes the module's options, those of the instance in a mapping `instance`; its files have `template`."""
+class ActionModule(ReportingAction):
+    """Takes the module's options, with those that describe the instance in the dictionary `instance`."""
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = dict(self._task.args)
-        variables = Variables(self._templar, task_vars)
-        args.update(module_args.instance(self, variables, variables.expression(args.pop("instance"))))
-        return self._execute_module(module_args=args, task_vars=task_vars)
+    def execute(self, args, task_vars):
+        args |= module_args.instance(self, task_vars, args.pop("instance"))
+        return super().execute(args, task_vars)

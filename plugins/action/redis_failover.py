@@ -1,20 +1,18 @@
 """Validate the request of a switchover, then run the module of the same name."""
 
-from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 
 KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """Takes the module's options; `deployment` is a name, to be found in `deployments`."""
 
     _requires_connection = False
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = dict(self._task.args)
+    def execute(self, args, task_vars):
         deployments, name, to = args.pop("deployments"), args["deployment"], args["to"]
         for text in problems(deployments, name, to):
             return {"failed": True, "msg": f"{text}. No host was touched."}

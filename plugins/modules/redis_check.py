@@ -26,9 +26,6 @@ options:
     description: The register in which they have said it, the result of M(cistern.core.observe).
     type: str
     default: __redis_observed
-  health:
-    description: Where a run goes on with nobody, state what is not whole; whether that fails it.
-    type: bool
 """
 EXAMPLES = r"""
 - name: Validate the inventory of Redis
@@ -55,6 +52,6 @@ due:
 members: {description: The C(instances) and C(sentinels) of each deployment., type: dict, returned: success}
 machines: {description: By host which instance acts for its machine., type: dict, returned: success}
 leaving: {description: "The C(instances) and C(sentinels) that a removal takes away.", type: dict, returned: success}
-health: {description: What is not whole., type: list, returned: "with O(health), where a run goes on with nobody"}
+id: {description: Identifies the validation that an observation belongs to., type: str, returned: success}
 claims: {description: By host what its machine must have free., type: dict, returned: success}
 """

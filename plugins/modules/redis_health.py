@@ -30,6 +30,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 health: {description: Critical problems as coded messages., type: list, elements: str, returned: always}
+members: {description: "C(role) and C(version) by host, or null if it is down.", type: dict, returned: always}
 scope: {description: The deployment or standalone host that was checked., type: str, returned: always}
 """
 
@@ -48,9 +49,11 @@ def main():
     os.umask(0o022)
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
-    problems = wait_for_recovery(lambda: find_problems(params), params["timeout"])
+    states: dict = {}
+    problems = wait_for_recovery(lambda: find_problems(params, states), params["timeout"])
     scope = f"deployment {params['deployment']['name']}" if params["deployment"] else params["host"]
-    module.exit_json(changed=False, health=problems, scope=scope)
+    members = {host: {key: state.get(key) for key in ("role", "version")} for host, state in states.items()}
+    module.exit_json(changed=False, health=problems, scope=scope, members=members)
 
 
 if __name__ == "__main__":

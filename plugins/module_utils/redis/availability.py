@@ -26,8 +26,11 @@ class Member(typing.NamedTuple):
     write_errors: tuple = ()
 
 
-def find_problems(params) -> list[str]:
-    """Return the critical problems as coded messages. `params` are the options of the redis_health module."""
+def find_problems(params, states=None) -> list[str]:
+    """Return the critical problems as coded messages. `params` are the options of the redis_health module.
+
+    If `states` is a dictionary, it receives {host: NodeState}.
+    """
     local = {"host": params["host"], "address": connectable(params["addresses"][0]), "port": params["port"]}
     deployment: typing.Any = params["deployment"] or {"mode": modes.STANDALONE.name, "nodes": [local], "sentinels": []}
     mode = modes.of_deployment(deployment)
@@ -39,6 +42,8 @@ def find_problems(params) -> list[str]:
         replies = pool.map(query, deployment["nodes"])
         sentinels = list(pool.map(lambda node: _query_sentinel(node, deployment, params), deployment["sentinels"]))
         members = dict(zip(map(topology.endpoint_of, deployment["nodes"]), replies))
+    if states is not None:
+        states.update({member.host: member.state for member in members.values()})
     if mode.has_slots:
         return list(_cluster_problems(members))
     problems = _primary_problems(members)

@@ -180,6 +180,16 @@ class HostVariables(Mapping):
             if variable.startswith(prefixes) and (not _is_default(variable, raw) or variable in self._of_inventory)
         }
 
+    def needs_facts(self):
+        """Whether a variable of the roles cannot be evaluated because it refers to a fact."""
+        for variable in DEFAULTS.keys() & self._raw.keys():
+            try:
+                self[variable]
+            except AnsibleError as error:
+                if "ansible_" in f"{error.message} {self._raw[variable]}" and not self._raw.get("ansible_facts"):
+                    return True
+        return False
+
     @functools.cached_property
     def _of_inventory(self):
         return self.inventory.source.get_inventory_variables(self.name)

@@ -7,15 +7,14 @@ Its optional C(notes) are added to those of the final result.
 
 import time
 
-from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class Progress(ActionBase):
+class Progress(ReportingAction):
     """An action that runs the module of the same name until it says no more that its work goes on."""
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        return self.followed(dict(self._task.args), task_vars)
+    def execute(self, args, task_vars):
+        return self.followed(args, task_vars)
 
     def followed(self, args, task_vars):
         """Run the module with these options to the end of its work; what it may take is its option `seconds`."""

@@ -1,42 +1,44 @@
-"""Render the files of a role on the controller, so that one module run carries all of them to the host."""
+"""Render a role's files on the controller, so that one module call carries all of them to the host."""
 
-from ansible.template import trust_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 
 SHARED = ROLES.parent / "templates"
+OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
-def rendered(action, variables, files, role=None):
-    """Return the files with `content`; those of a role that is not the task's own are looked for in that `role` first.
+def rendered(action, task_vars, files, role=None):
+    """Return the files (see model.managed_file) with `content` instead of `template`, `vars` and `source`.
 
-    `variables` are a common.evaluation.Variables. A file has `template` (a path below the role's templates/, which
-    mirrors the host's file system) or `source` (a file on the controller, taken as it is); with neither it is a folder.
-    One that is `secret` has `secret_content` instead, which no diff shows. `vars` are variables of its template alone.
-    What a template includes lies in the same templates/, or in the one that all roles share.
+    `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there
+    or from the collection's templates/. `vars` are additional variables for it. `source` is a file on the controller.
+    A `secret` file gets `secret_content`, which no diff shows.
     """
-    return [_rendered(action, variables, dict(file), role) for file in files]
+    templars: dict = {}
 
-
-def _rendered(action, variables, file, role):
-    own = file.pop("vars", {})
-    if file.get("absent"):
-        for name in ("template", "source", "content"):
-            file.pop(name, None)
-    elif "template" in file:
-        path = file.pop("template")
-        source = _found(action, "templates", path, role)
+    def render(path, own):
+        source = _find(action, "templates", path, role)
+        directory = source.removesuffix(path)
+        if directory not in templars:  # a new environment has to look up every filter again
+            templars[directory] = action._templar.copy_with_new_env(searchpath=[directory, str(SHARED)])
+        templars[directory].available_variables = {**task_vars, **own}
         text = trust_as_template(action._loader.get_text_file_contents(source))
-        overrides = {"trim_blocks": True, "newline_sequence": "\n"}
-        file["content"] = variables.template(
-            text, own, [source.removesuffix(path), str(SHARED)], escape_backslashes=False, overrides=overrides
-        )
-    elif "source" in file:
-        file["content"] = action._loader.get_text_file_contents(_found(action, "files", file.pop("source"), role))
-    if file.pop("secret", False) and "content" in file:
-        file["secret_content"] = file.pop("content")
-    return file
+        return templars[directory].template(text, escape_backslashes=False, overrides=OVERRIDES)
+
+    results = [dict(file) for file in files]
+    for file in results:
+        template, source, own = file.pop("template", None), file.pop("source", None), file.pop("vars", {})
+        if file.get("absent"):
+            file.pop("content", None)
+        elif template:
+            file["content"] = render(template, own)
+        elif source:
+            file["content"] = action._loader.get_text_file_contents(_find(action, "files", source, role))
+        if file.pop("secret", False) and "content" in file:
+            file["secret_content"] = file.pop("content")
+    return results
 
 
-def _found(action, kind, path, role):
+def _find(action, kind, path, role):
     own = ROLES / role / kind / path if role else None
     return str(own) if own and own.is_file() else action._find_needle(kind, path)

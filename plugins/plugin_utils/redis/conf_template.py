@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from ansible.errors import AnsibleError
-from ansible.template import trust_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files

@@ -189,6 +189,18 @@ def rotated_in_part(value, declared, applications, playing):
         )
 
 
+def find_split_by_serial(declared, batch, playing):
+    """Yield an error for each deployment whose members depend on each other and are in different batches of a play."""
+    batch, playing = set(batch), set(playing)
+    for name, deployment in linked(declared).items():
+        members = {each["host"] for each in [*deployment["nodes"], *deployment["sentinels"]]} & playing
+        if members & batch and members - batch:
+            yield (
+                f"[PLAY_SERIAL_UNSUPPORTED] serial: splits the deployment {name}, whose members must be changed "
+                "together. Remove serial: the role already restarts one instance at a time"
+            )
+
+
 def by_deployment(instances):
     """Return {name: its instances, in the order of the inventory}."""
     found: dict = {}

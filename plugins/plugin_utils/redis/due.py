@@ -38,8 +38,6 @@ def select_verifiers(deployments, observed, changing, applies):
         members, sentinels = ({node["host"] for node in deployment[kind]} for kind in ("nodes", "sentinels"))
         results = {host: result for host, result in observed.items() if host in members | sentinels}
         is_linked = modes.of_deployment(deployment).linked
-        if is_linked and not all(results.values()):
-            continue  # With `serial`, the last batch checks the deployment.
         instances = {
             host: each["instance"] for host, each in results.items() if host in members and "instance" in (each or {})
         }

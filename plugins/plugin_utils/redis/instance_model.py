@@ -284,10 +284,20 @@ class RedisInstance(RedisHost):
     # Settings
 
     @functools.cached_property
+    def validated(self):
+        """This host as redis_check has validated it."""
+        return instance.read(self.inventory, self.host)
+
+    @functools.cached_property
     def settings(self):
         """All directives of redis.conf: the validated settings, then the ones that the role manages."""
-        directives = instance.read(self.inventory, self.host).directives()
-        return {**self._tls_baseline(), **directives, **self.managed_settings}
+        return {**self._tls_baseline(), **self.validated.directives(), **self.managed_settings}
+
+    @property
+    def baseline(self):
+        """The settings that an included file or a custom template may override: those that no variable sets."""
+        configured = {name for layer in self.validated.layers().values() for name in layer}
+        return {name: value for name, value in self.validated.directives().items() if name not in configured}
 
     @property
     def managed_settings(self):
@@ -521,6 +531,8 @@ class RedisInstance(RedisHost):
             "confirm": self.confirmations,
             "unit": self.unit,
             "conf": managed_file(self.conf_path, "0640", "redis", **conf),
+            "conf_template": self["redis_conf_template"],
+            "baseline": self.baseline,
             "files": self.files,
             "kernel": self.kernel_settings if self.is_enabled("redis_kernel") and self.machine["is_owner"] else {},
             "addresses": self["redis_bind"],

@@ -53,7 +53,7 @@ def describe_sentinel_observation(variables):
 def list_locks(variables):
     """Return [{name, host}] for __redis_lock_targets (deployments or hosts), or else for the hosts with changes."""
     host = RedisHost(variables)
-    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["hosts"]
+    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.due["active"]
     return lock_candidates(host.check["members"], "redis", targets)
 
 

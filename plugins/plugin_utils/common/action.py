@@ -1,0 +1,31 @@
+"""The base of the actions whose results contain lines for the operator."""
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+
+
+def format_lines(host, result):
+    """Return the steps, pending restarts, notes and report of a result, one line each."""
+    notes = [f"note: {note}" for note in result.get("notes", [])]
+    lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
+    return lines + list(result.get("report", []))
+
+
+class ReportingAction(ActionBase):
+    """Runs the module of the same name, and prints format_lines(), which Ansible's default callback would not show.
+
+    Subclasses override execute().
+    """
+
+    def run(self, tmp=None, task_vars=None):
+        super().run(tmp, task_vars)
+        result = self.execute(dict(self._task.args), task_vars)
+        callback = constants.DEFAULT_STDOUT_CALLBACK
+        # Our callback prints the lines below the host's status. Lines would corrupt the output of a JSON callback.
+        if callback != "cistern.core.steps" and "json" not in callback and not self._task.no_log:
+            for line in format_lines(task_vars["inventory_hostname"], result):
+                self._display.display(line)
+        return result
+
+    def execute(self, args, task_vars):
+        return self._execute_module(module_args=args, task_vars=task_vars)

@@ -1,0 +1,97 @@
+"""The summary at the end of a run: members, version, health and how to connect, for each deployment."""
+
+import re
+
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
+
+
+def describe(inventory, problems):
+    """Return the lines for the deployments that this run has inspected. `problems` are the health messages."""
+    current = inventory.source.current
+    check = current.get("__redis_check", {})
+    plan = current.get("__redis_due", {})
+    deployments = (plan if plan.get("id") == check.get("id") else check).get("deployments", {})
+    lines = [line for each in deployments.values() for line in _describe_redis(inventory, each, problems)]
+    return lines + _describe_citus(inventory, current.get("__citus_check", {}), problems)
+
+
+def _find_observation(inventory, host, register, part):
+    results = (inventory.get_result(host, name) for name in (register, "__observed"))
+    return next((result for result in results if part in result), {})
+
+
+def _format_health(problems, scopes):
+    count = sum(any(f"] {scope}: " in text for scope in scopes) for text in problems)
+    return f"{count} warning{'s' if count > 1 else ''}" if count else "healthy"
+
+
+def _format_version(facts, package):
+    match = re.match(r"(?:\d+:)?(\d[\d.]*\d)", facts.get("packages", {}).get(package, {}).get("version", ""))
+    return match[1] if match else ""
+
+
+def _describe_redis(inventory, deployment, problems):
+    mode, hosts = modes.of_deployment(deployment), [node["host"] for node in deployment["nodes"]]
+    members = {}
+    for host in hosts:
+        result = _find_observation(inventory, host, "__redis_observed", "instance")
+        if version := _format_version(result.get("facts", {}), "redis-server"):
+            members[host] = {"role": result["instance"].get("role") if mode.linked else "primary", "version": version}
+    # The final health check has seen the deployment after the changes.
+    for host in hosts:
+        members |= inventory.get_result(host, "__redis_verified").get("members", {})
+    if not members:
+        return []
+    roles = {role: [host for host in hosts if members.get(host, {}).get("role") == role] for role in ("primary", "replica")}
+    unknown = [host for host in hosts if host not in {*roles["primary"], *roles["replica"]}]
+    fields = {
+        "Primary": ", ".join(roles["primary"]) or "unknown",
+        "Replicas": ", ".join(roles["replica"]) or ("" if unknown else "none"),
+        "Not inspected": ", ".join(unknown),
+        "Sentinels": ", ".join(f"{each['address']}:{each['port']}" for each in deployment["sentinels"]),
+        "Master name": deployment["monitor"] if mode.has_sentinels else "",
+        "Version": ", ".join(sorted({each["version"] for each in members.values() if each["version"]})),
+        "Connect": _format_redis_cli(inventory, deployment, [*roles["primary"], *hosts][0]),
+    }
+    health = _format_health(problems, [f"deployment {deployment['name']}", *hosts])
+    return _format(f"Redis deployment {deployment['name']} ({mode.name}): {health}", fields)
+
+
+def _format_redis_cli(inventory, deployment, host):
+    variables, node = inventory[host], next(node for node in deployment["nodes"] if node["host"] == host)
+    mode, bound = modes.of_deployment(deployment), [str(each).removeprefix("-") for each in variables["redis_bind"]]
+    is_reachable = mode.linked or {node["address"], "*", "0.0.0.0", "::", "::*"} & {*bound}
+    words = ["redis-cli", "-h", node["address"] if is_reachable else connectable(bound[-1]), "-p", str(node["port"])]
+    if mode.has_slots:
+        words += ["-c"]
+    if tls.links(deployment["tls"]):
+        words += ["--tls", "--cacert", f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"]
+        client = certificates.client(deployment["name"])
+        words += [] if deployment["clients"] == "no" else ["--cert", client["certificate"], "--key", client["key"]]
+    if str(variables["redis_default_user"]).lower() in ("false", "no"):
+        words += ["--user", users.ADMIN]
+    return f"{' '.join(words)} --askpass (on {host})"
+
+
+def _describe_citus(inventory, cluster, problems):
+    nodes = [node for node in cluster.get("nodes", []) if node["state"] == "present"]
+    results = [_find_observation(inventory, node["host"], "__citus_observed", "node") for node in nodes]
+    packages = [result["node"]["facts"] for result in results if result]
+    versions = {_format_version(facts, name) for facts in packages for name in facts["packages"] if "citus" in name}
+    if not any(versions):
+        return []
+    coordinator = cluster["coordinator"]
+    fields = {
+        "Coordinator": coordinator["host"],
+        "Workers": ", ".join(node["host"] for node in nodes if node["host"] != coordinator["host"]) or "none",
+        "Version": ", ".join(sorted(filter(None, versions))),
+        "Connect": f"psql -h {coordinator['address']} -p {coordinator['port']} -U {cluster['role']} {cluster['database']}",
+    }
+    health = _format_health(problems, ["Citus", *(node["host"] for node in nodes)])
+    return _format(f"Citus database {cluster['database']}: {health}", fields)
+
+
+def _format(heading, fields):
+    return [heading, *(f"    {name:<14}{value}" for name, value in fields.items() if value)]
