@@ -1,22 +1,24 @@
-"""Validate the inventory of a Citus cluster, on the controller, before a machine is touched."""
+"""Validate the inventory of a Citus cluster, on the controller, before a machine is touched.
+
+The model is imported here so that Ansible compiles it once, before it forks the workers.
+"""
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import cluster_model, data_safety, model  # noqa: F401
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.server_model import HOST_CA
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-
-HOST_CA = "/etc/ssl/cistern-citus/ca.crt"
 
 
 class ActionModule(InventoryCheck):
@@ -29,6 +31,12 @@ class ActionModule(InventoryCheck):
 
     ROLE = "citus"
 
+    def run(self, tmp=None, task_vars=None):
+        # Other roles only read the cluster. The hosts of their plays are not nodes, and may run in batches.
+        self._manages_nodes = task_vars.get("role_name", "citus") == "citus"
+        self.ROLE = "citus" if self._manages_nodes else ""
+        return super().run(tmp, task_vars)
+
     def validate(self):
         groups = self.vars["groups"]
         coordinators = groups.get("citus_coordinator", [])
@@ -36,6 +44,8 @@ class ActionModule(InventoryCheck):
         nodes = [citus_node.read(self.inventory, name) for name in names]
         options = citus_schema.options()
         errors, warnings = citus_inventory.check(nodes, options, citus_schema.settings())
+        if self._manages_nodes:
+            errors += citus_inventory.check_batch(names, self.vars)
         variable = self._task.args.get("names")
         target = self.vars.get(variable, "") if variable else ""
         if variable:
@@ -54,6 +64,11 @@ class ActionModule(InventoryCheck):
             if not boolean(self._task.args.get("upgrading", False)):
                 more += [text for node in nodes for text in self._version(node, options)]
             errors, warnings = [*errors, *more, *no_ca], [*warnings, *risks, *new_ca]
+            if failed := cluster_model.find_failed_hosts(names, self.vars):
+                warnings.append(
+                    f"[CITUS_NODE_FAILED] {', '.join(failed)} failed earlier in this play, so the role does not "
+                    "configure any Citus node. Fix the failure, or exclude the host with --limit"
+                )
         return errors, warnings, lambda: {**self._cluster(nodes, options, target, claims), "lost": lost}
 
     def _check_data(self, endpoints):
@@ -119,4 +134,4 @@ class ActionModule(InventoryCheck):
 
     def _register(self):
         """Return the name under which hosts have reported what there is."""
-        return self._task.args.get("observed", "__citus_observed")
+        return self._task.args.get("observed", cluster_model.OBSERVED)

@@ -12,7 +12,7 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         variables = Variables(self._templar, task_vars)
         args = dict(self._task.args)
-        args = {**variables.expression(args.pop("restore")), **args}
+        args = {**args.pop("restore"), **args}
         names = list(args.get("hba", {}))
         files = rendered(self, variables, [args["hba"][name] for name in names], "citus") if names else []
         args["hba"] = dict(zip(names, files))

@@ -12,5 +12,5 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         args = dict(self._task.args)
         variables = Variables(self._templar, task_vars)
-        args.update(module_args.node(self, variables, variables.expression(args.pop("node"))))
+        args.update(module_args.node(self, variables, args.pop("node")))
         return self._execute_module(module_args=args, task_vars=task_vars)

@@ -42,7 +42,7 @@ options:
 EXAMPLES = r"""
 - name: Look whether the repository has what is wanted
   cistern.core.apt_candidates:
-    sources: "{{ __citus_sources }}"
+    sources: "{{ repositories }}"
     packages: [{name: postgresql-15-citus-13.2, version: 13.2.1, like: postgresql-15-citus}]
 """
 RETURN = r"""

@@ -6,7 +6,9 @@ module: citus_check
 short_description: Validate the inventory of a Citus cluster
 description:
   - Runs on the controller, before a host is changed. All errors are reported at once.
-  - Looks at all hosts of the groups C(citus_coordinator) and C(citus).
+  - Looks at all hosts of the groups C(citus_coordinator) and C(citus), which C(cistern_groups) can rename. If the
+    play has no member of C(citus), its hosts are the nodes.
+  - Fails if C(serial) puts the nodes into different batches.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:

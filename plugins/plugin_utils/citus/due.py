@@ -42,7 +42,7 @@ def is_due(observed, args):
         differs
         or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
         or bool(_problems(observed))
-        or _left(node, args["backup"])
+        or (bool(args["backup"]) and has_backup_units(node, args["backup"]))
     )
 
 
@@ -67,6 +67,6 @@ def _problems(observed):
     return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
 
 
-def _left(node, unit):
-    """Whether programs of backups are there that the inventory has no more."""
-    return bool(unit) and any(f"{unit}@" in path for path in node["facts"].get("programs", []))
+def has_backup_units(node, unit):
+    """Whether an observed node has backup units with this prefix."""
+    return any(f"{unit}@" in path for path in node["facts"].get("programs", []))

@@ -73,6 +73,18 @@ def check(nodes, options, known):
     return _with_hosts(errors, len(nodes)), _with_hosts(warnings, len(nodes))
 
 
+def check_batch(hosts, variables):
+    """Return an error if `serial` puts the nodes `hosts` into different batches of the play."""
+    active, batch = {*variables["ansible_play_hosts"]}, {*variables["ansible_play_batch"]}
+    others = [host for host in hosts if host in active and host not in batch]
+    if not others or batch.isdisjoint(hosts):
+        return []
+    return [
+        f"[PLAY_SERIAL_UNSUPPORTED] serial: separates {', '.join(others)} from the other Citus nodes, and the role "
+        "must configure them together. Remove serial; the role already restarts one node at a time"
+    ]
+
+
 def _with_hosts(found, everyone):
     return [
         text if len(set(names)) == everyone > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
@@ -183,7 +195,11 @@ def _parts(version):
 def _topology(nodes, options):
     coordinators = [node.name for node in nodes if node.coordinates]
     if not coordinators:
-        yield "[CITUS_COORDINATOR_MISSING] citus_coordinator: the group has no host; put one into it", []
+        yield (
+            "[CITUS_COORDINATOR_MISSING] citus_coordinator: the group has no host. Add one node to it, or name your "
+            "own group with cistern_groups: {citus_coordinator: GROUP}",
+            [],
+        )
     if len(coordinators) > 1:
         yield (
             f"[CITUS_MULTIPLE_COORDINATORS] citus_coordinator: the group has {len(coordinators)} hosts; "

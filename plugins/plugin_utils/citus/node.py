@@ -3,6 +3,7 @@
 import re
 import typing
 
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
 
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
@@ -53,9 +54,8 @@ class Node(typing.NamedTuple):
 
     def package(self, options):
         """Return the package of Citus, of the series and for the PostgreSQL that are wanted."""
-        series = ".".join(str(self.get("citus_version", options)).split(".")[:2])
-        name = self.get("citus_package", options)
-        return name.replace("{postgresql}", self.get("postgresql_version", options)).replace("{citus}", series)
+        names = ("citus_package", "postgresql_version", "citus_version")
+        return format_package(*(self.get(name, options) for name in names))
 
     def other_version(self, installed, options):
         """Return what is `installed` of Citus and is not the wanted version; '' where nothing is.

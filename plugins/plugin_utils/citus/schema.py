@@ -28,6 +28,11 @@ def series(version):
     return ".".join(version.split(".")[:2])
 
 
+def format_package(pattern, postgresql, version):
+    """Return the name of the Citus package. `pattern` is citus_package."""
+    return pattern.replace("{postgresql}", postgresql).replace("{citus}", series(str(version)))
+
+
 def takes(version):
     """Return the major versions of PostgreSQL that a Citus takes, None where that is not known."""
     found = TAKES.get(series(version)) or TAKES.get(version.split(".")[0])

@@ -3,11 +3,11 @@
 
 - name: Recovery | Install the backup programs
   cistern.core.systemd_units:
-    service: __citus_backup_units_args
+    service: "{{ __citus_backup_units }}"
   register: __citus_restore_prepared
   # The repository rejects an empty node that has the name of the lost one.
   failed_when: __citus_restore_prepared is failed and '[BACKUP_STANZA_MISMATCH]' not in __citus_restore_prepared.msg
-  when: __citus_is_backed_up
+  when: __citus_node.is_backed_up
 
 - name: Recovery | Stop until the cluster is restored
   ansible.builtin.fail:

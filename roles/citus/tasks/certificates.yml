@@ -1,8 +1,8 @@
 ---
-# Where a certificate is due. First all nodes trust the CA, then the first of them shows a certificate of it. The key is made
-# on the node and stays there, unless somebody else has issued both; configure.yml puts it in place together with its certificate.
+# All nodes trust the CA before any node presents a certificate from it. A private key is created on its node and never leaves it,
+# unless it was issued externally. configure.yml installs the key and the certificate together.
 
-- name: Certificates | Make the CA of the nodes
+- name: Certificates | Create the CA
   ansible.builtin.include_role:
     name: certificates
     tasks_from: authority
@@ -13,17 +13,16 @@
       delegate_to: localhost
       run_once: true
   vars:
-    certificates_authority: "{{ __citus_authority }}"
-  when: __citus_any_due and __citus_ca == '' and not ansible_check_mode
+    certificates_authority: "{{ __citus_certificates.authority }}"
+  when: __citus_certificates.needs_authority
 
-- name: Certificates | Trust the CA, and the names in what it has signed
+- name: Certificates | Trust the CA and the nodes' common names
   cistern.core.citus_server:
     phase: trust
-    node: __citus_server_args
-  # in check mode the configuration tells of the names
-  when: __citus_ca != '' and (not __citus_reported.tls.trusts or (__citus_any_due and __citus_check.names != [] and not ansible_check_mode))
+    node: "{{ __citus_server }}"
+  when: __citus_certificates.needs_trust
 
-- name: Certificates | Take the key of a certificate that comes from somebody else
+- name: Certificates | Install the externally issued certificate's key
   ansible.builtin.include_role:
     name: certificates
     tasks_from: issued
@@ -31,11 +30,11 @@
     apply:
       tags: [citus, citus_configure]
   vars:
-    certificates_authority: "{{ __citus_authority }}"
-    certificates_server: "{{ dict(__citus_tls, owner='postgres') }}"
-  when: __citus_due and __citus_tls.issued and __citus_state == 'present' and not ansible_check_mode
+    certificates_authority: "{{ __citus_certificates.authority }}"
+    certificates_server: "{{ __citus_certificates.server }}"
+  when: __citus_certificates.needs_issued_key
 
-- name: Certificates | Issue the certificate of the node
+- name: Certificates | Issue the node's certificate
   ansible.builtin.include_role:
     name: certificates
     tasks_from: certificate
@@ -43,6 +42,6 @@
     apply:
       tags: [citus, citus_configure]
   vars:
-    certificates_authority: "{{ __citus_authority }}"
-    certificates_server: "{{ dict(__citus_tls, owner='postgres', common_name=__citus_common_name, days=citus_certificate_days) }}"
-  when: __citus_due and not __citus_tls.issued and __citus_state == 'present' and not ansible_check_mode
+    certificates_authority: "{{ __citus_certificates.authority }}"
+    certificates_server: "{{ __citus_certificates.server }}"
+  when: __citus_certificates.needs_signature

@@ -1,19 +1,19 @@
 ---
-# The module reads everything again at its end and fails if anything still differs, so a node that passes is proven.
+# citus_server inspects the node again after its changes, and fails if any drift remains.
 
-- name: Configure | Apply cluster, files and settings of the server
+- name: Configure | Create the database cluster and apply its configuration
   cistern.core.citus_server:
     phase: change
-    node: __citus_server_args
+    node: "{{ __citus_server }}"
   register: __citus_configured
-  when: (__citus_reported.differs or __citus_due) and __citus_state == 'present'
+  when: __citus_changes.needs_configuration
 
-- name: Configure | Restart where a change needs it, one node after the other, the coordinator last
+- name: Configure | Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:
     file: restart.yml
     apply:
       tags: [citus, citus_configure]
-  loop: "{{ __citus_restarting }}"
+  loop: "{{ __citus_changes.restarts }}"
   loop_control:
     loop_var: __citus_batch
-  when: __citus_restarting | length > 0
+  when: __citus_changes.restarts | length > 0

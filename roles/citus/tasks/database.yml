@@ -1,27 +1,27 @@
 ---
-# On every node, each for itself: nothing of it goes out to other nodes, which may not be there yet, or be down.
+# These tasks run on each node without DDL propagation, because other nodes may be down or not installed yet.
 
-- name: Database | Let the application in with its password
+- name: Database | Create the application's roles and set the password
   cistern.core.citus_password:
     database: postgres
     port: "{{ citus_port }}"
-    roles: "{{ __citus_roles }}"
-    role: "{{ __citus_role }}"
+    roles: "{{ __citus_check.roles }}"
+    role: "{{ __citus_changes.role }}"
     password: "{{ citus_password }}"
-  environment: "{{ __citus_silently }}"
-  when: __citus_database_differs and __citus_state == 'present'
+  environment: "{{ __citus_local_session }}"
+  when: __citus_changes.needs_database
 
-- name: Database | Report what will be made where there is no server yet
+- name: Database | Report the changes in check mode
   ansible.builtin.debug:
     msg: "[CITUS_DATABASE_CREATE] make what is missing of the database {{ citus_database }}, its extension citus, and who reads its statistics"
   changed_when: true
-  when: __citus_database_differs and ansible_check_mode and __citus_state == 'present'
+  when: __citus_changes.needs_database and ansible_check_mode
 
-- name: Database | Make what is missing
+- name: Database | Create the missing objects
   ansible.builtin.include_tasks:
     file: database_contents.yml
     apply:
       tags: [citus, citus_configure]
       become_user: postgres
-      environment: "{{ __citus_silently }}"
-  when: __citus_database_differs and not ansible_check_mode and __citus_state == 'present'
+      environment: "{{ __citus_local_session }}"
+  when: __citus_changes.needs_database and not ansible_check_mode

@@ -1,34 +1,34 @@
 ---
-- name: Database | Make the roles of those who read the server's statistics
+- name: Database | Create the monitoring roles
   community.postgresql.postgresql_user:
     name: "{{ __citus_observer }}"
     role_attr_flags: LOGIN,NOSUPERUSER,NOCREATEDB,NOCREATEROLE
-    login_unix_socket: "{{ __citus_login.login_unix_socket }}"
-    login_port: "{{ __citus_login.login_port }}"
-  loop: "{{ __citus_observers }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  loop: "{{ __citus_changes.observers }}"
   loop_control:
     loop_var: __citus_observer
 
-- name: Database | Let them read the statistics
+- name: Database | Grant pg_monitor to the monitoring roles
   community.postgresql.postgresql_membership:
     groups: [pg_monitor]
-    target_roles: "{{ __citus_observers }}"
-    login_unix_socket: "{{ __citus_login.login_unix_socket }}"
-    login_port: "{{ __citus_login.login_port }}"
-  when: __citus_observers != []
+    target_roles: "{{ __citus_changes.observers }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  when: __citus_changes.observers != []
 
-- name: Database | Make the database
+- name: Database | Create the database
   community.postgresql.postgresql_db:
     name: "{{ citus_database }}"
     owner: "{{ citus_role }}"
     encoding: UTF8
     template: template0
-    login_unix_socket: "{{ __citus_login.login_unix_socket }}"
-    login_port: "{{ __citus_login.login_port }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
 
-- name: Database | Make the extension
+- name: Database | Create the Citus extension
   community.postgresql.postgresql_ext:
     name: citus
     login_db: "{{ citus_database }}"
-    login_unix_socket: "{{ __citus_login.login_unix_socket }}"
-    login_port: "{{ __citus_login.login_port }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"

@@ -5,7 +5,7 @@
   cistern.core.citus_health:
     database: "{{ citus_database }}"
     port: "{{ citus_port }}"
-    nodes: "{{ __citus_nodes }}"
+    nodes: "{{ __citus_check.nodes }}"
   register: __citus_verified
   when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_validated.verifier
   tags: [always, health]
@@ -15,5 +15,5 @@
     strict: "{{ health_strict | default(false) }}"
   run_once: true
   check_mode: false
-  when: not __citus_defers_health | default(false)
+  when: not __cistern_defers_health | default(false)
   tags: [always, health]

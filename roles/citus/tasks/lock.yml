@@ -4,7 +4,7 @@
 - name: Lock | Lock the cluster
   cistern.core.deployment_lock:
     name: "{{ __citus_lock.name }}"
-  loop: "{{ {'cluster': {'instances': __citus_check.nodes | map(attribute='host')}} | cistern.core.lock_candidates('citus', ['cluster']) }}"
+  loop: "{{ __citus_locks }}"
   loop_control:
     loop_var: __citus_lock
     label: "{{ __citus_lock.name }}"

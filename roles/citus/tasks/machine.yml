@@ -1,13 +1,8 @@
 ---
-# One exchange says what the machine is and has, and whether anything differs of the node; of the cluster, the coordinator's.
+# One module call returns the host's facts and the node's drift. The coordinator also reports the cluster's drift.
 
-- name: Observe | Observe the machine, and whether anything differs
+- name: Observe | Inspect the node
   cistern.core.observe:
-    node: __citus_node_args
-    has: "{'cluster': __citus_observes_cluster, 'tables': __citus_observes_tables, 'node_backup': __citus_is_backed_up}"
-    cluster: __citus_cluster_args
-    tables: __citus_tables_args
-    node_backup: __citus_backup_units_args
-    due: {node: __citus_due_args}
+    requests: ["{{ __citus_observation }}"]
   register: __citus_observed
   check_mode: false

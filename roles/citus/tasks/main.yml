@@ -1,54 +1,66 @@
 ---
-# One node of a Citus cluster: checked, installed, configured, joined to the others. What a name means is in vars/main/.
-
-- name: Validate the inventory, and observe the machines
-  ansible.builtin.import_tasks: observe.yml
-  tags: [always]
-
-# it costs no worker, where each task that is skipped costs one a host
-- name: Leave where nothing of the cluster differs
-  ansible.builtin.meta: end_role
-  when: not __citus_goes_on and __citus_validated.lost == []
-  tags: [always]
-
-- name: Lock the cluster
-  ansible.builtin.import_tasks: lock.yml
-
-- name: Install the packages
-  ansible.builtin.import_tasks: install.yml
-  tags: [citus, citus_install]
-
-- name: Give the nodes certificates of their CA
-  ansible.builtin.import_tasks: certificates.yml
-  tags: [citus, citus_configure]
-
-- name: Configure the server and prove that it runs so
-  ansible.builtin.import_tasks: configure.yml
-  tags: [citus, citus_configure]
-
-- name: Make the database, its role and its extension
-  ansible.builtin.import_tasks: database.yml
-  tags: [citus, citus_configure]
-
-- name: Prepare lost nodes for a restore
-  ansible.builtin.include_tasks:
-    file: await_restore.yml
-    apply:
+- name: Configure the Citus cluster
+  # A node that fails or is unreachable stops all nodes.
+  any_errors_fatal: true
+  block:
+    - name: Validate the inventory and inspect the nodes
+      ansible.builtin.import_tasks: observe.yml
       tags: [always]
-  when: __citus_validated.lost != []
-  tags: [always]
 
-- name: Bring the nodes together
-  ansible.builtin.import_tasks: topology.yml
-  tags: [citus, citus_topology]
+    # Unlike a skipped task, a meta task does not fork a worker for each host.
+    - name: End the role if the cluster needs no changes
+      ansible.builtin.meta: end_role
+      when: not __citus_needs_run
+      tags: [always]
 
-- name: Distribute the tables
-  ansible.builtin.import_tasks: tables.yml
-  tags: [citus, citus_tables]
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
 
-- name: Back the node up
-  ansible.builtin.import_tasks: backup.yml
-  tags: [citus, citus_backup]
+    - name: Install | Install and hold the packages
+      ansible.builtin.include_tasks:
+        file: packages.yml
+        apply:
+          tags: [citus, citus_install]
+      when: __citus_changes.needs_packages
+      tags: [citus, citus_install]
 
-- name: Check the health of the cluster
-  ansible.builtin.import_tasks: health.yml
+    - name: Issue the node certificates
+      ansible.builtin.import_tasks: certificates.yml
+      tags: [citus, citus_configure]
+
+    - name: Configure the server
+      ansible.builtin.import_tasks: configure.yml
+      tags: [citus, citus_configure]
+
+    - name: Create the database, its roles and the Citus extension
+      ansible.builtin.import_tasks: database.yml
+      tags: [citus, citus_configure]
+
+    - name: Prepare lost nodes for a restore
+      ansible.builtin.include_tasks:
+        file: await_restore.yml
+        apply:
+          tags: [always]
+      when: __citus_validated.lost != []
+      tags: [always]
+
+    - name: Add and remove nodes
+      ansible.builtin.import_tasks: topology.yml
+      tags: [citus, citus_topology]
+
+    - name: Tables | Distribute the tables
+      cistern.core.citus_table:
+        database: "{{ citus_database }}"
+        port: "{{ citus_port }}"
+        tables: "{{ citus_tables }}"
+      when: citus_tables | length > 0 and __citus_node.is_coordinator
+      tags: [citus, citus_tables]
+
+    - name: Backup | Install the backup programs and timers
+      cistern.core.systemd_units:
+        service: "{{ __citus_backup_units }}"
+      when: __citus_changes.needs_backup_units
+      tags: [citus, citus_backup]
+
+    - name: Check the health of the cluster
+      ansible.builtin.import_tasks: health.yml

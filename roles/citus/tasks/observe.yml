@@ -1,14 +1,11 @@
 ---
-# Wrong input ends here: all errors at once, before a machine is touched. Then each machine is asked once, for what it is and
-# has and whether anything differs; where nothing does, it is not asked again.
-
 - name: Observe | Validate the inventory
   ansible.builtin.import_tasks: validate.yml
 
-- name: Observe | Observe the machine
+- name: Observe | Inspect the node
   ansible.builtin.import_tasks: machine.yml
 
-- name: Observe | Validate the inventory against the machines
+- name: Observe | Validate the inventory against the observed state
   cistern.core.citus_check:
     names: "{{ __citus_validate_target | default('') }}"
     machines: true

@@ -1,40 +1,35 @@
 ---
-# Included where the facts of a machine differ from the inventory.
-
-- name: Install | Check that the repositories have what is wanted
+- name: Install | Check that the repositories provide the requested versions
   cistern.core.apt_candidates:
-    sources: "{{ __citus_sources | map('cistern.core.citus_with_key') }}"
-    packages: "{{ __citus_wanted_of_apt }}"
+    sources: "{{ __citus_apt_query.sources }}"
+    packages: "{{ __citus_apt_query.packages }}"
   register: __citus_offered
   check_mode: false
-  when: __citus_wanted_packages != []
+  when: __citus_packages.missing != []
 
-- name: Install | Write the repositories and their keys
+- name: Install | Add the repositories and their keys
   cistern.core.managed_files:
-    files: __citus_apt_files + __citus_offered.key_files
-  when: __citus_wanted_packages != []
+    files: "{{ __citus_packages.files }}"
+  when: __citus_packages.missing != []
 
 - name: "Install | Install the packages of Citus {{ citus_version }}"
   ansible.builtin.apt:
-    name: "{{ __citus_offered.install + (__citus_wanted_packages | reject('match', 'postgresql-') | list) }}"
+    name: "{{ __citus_packages.install }}"
     state: present
     update_cache: true
-    # unattended upgrades take some minutes
+    # unattended-upgrades can hold the lock for several minutes.
     lock_timeout: 600
     install_recommends: false
-  # the steps of the offer have told it; here apt does not know the repository yet
-  when: __citus_wanted_packages != [] and not ansible_check_mode
+  # In check mode, APT does not have the repositories yet, and apt_candidates has already reported the change.
+  when: __citus_packages.missing != [] and not ansible_check_mode
 
-- name: Install | Observe the machine again
-  ansible.builtin.include_tasks:
-    file: machine.yml
-    apply:
-      tags: [citus, citus_install]
+- name: Install | Inspect the node again
+  ansible.builtin.import_tasks: machine.yml
 
-- name: Install | Hold the packages at this version
+- name: Install | Hold or release the packages
   ansible.builtin.dpkg_selections:
     name: "{{ __citus_held }}"
-    selection: "{{ 'hold' if citus_package_hold | bool else 'install' }}"
-  loop: "{{ __citus_wrongly_held }}"
+    selection: "{{ __citus_packages.selection }}"
+  loop: "{{ __citus_packages.wrongly_held }}"
   loop_control:
     loop_var: __citus_held

@@ -1,9 +1,9 @@
 ---
-- name: Configure | Restart the node, or none after one has failed
+- name: Configure | Restart the node unless another node has failed
   cistern.core.citus_server:
     phase: restart
-    node: __citus_server_args
-  when: inventory_hostname == __citus_batch and not __citus_has_failed_before
+    node: "{{ __citus_server }}"
+  when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
   register: __citus_restarted
   ignore_errors: true
 
@@ -11,7 +11,7 @@
 - name: Configure | Restore the previous settings on nodes that have not restarted
   cistern.core.citus_server:
     phase: revert
-    node: __citus_server_args
+    node: "{{ __citus_server }}"
   when: hostvars[__citus_batch].__citus_restarted | default({}) is failed and inventory_hostname != __citus_batch
 
 - name: Configure | Stop after a failed restart

@@ -1,12 +1,21 @@
 ---
-# Its data stays. Where the moves failed, the run ended on the coordinator, and its hosts are not reached any more.
+# Stops a node that has left the cluster, and keeps its data.
 
-- name: Topology | Keep the server from starting at boot
+- name: Topology | Refuse to stop a node that the coordinator has not drained
+  ansible.builtin.assert:
+    that: __citus_check.coordinator.host in ansible_play_hosts
+    fail_msg: >-
+      [CITUS_COORDINATOR_NOT_IN_PLAY]
+      {{ inventory_hostname }} is to leave, and this run does not reach the coordinator {{ __citus_check.coordinator.host }}, which
+      moves its shards away first. Nothing was stopped: run without --limit, or add {{ __citus_check.coordinator.host }} to it.
+    quiet: true
+
+- name: Topology | Disable the server's start at boot
   cistern.core.managed_files:
-    files: ["{{ __citus_start_file }}"]
+    files: ["{{ __citus_changes.start_file }}"]
 
 - name: Topology | Stop the server
   ansible.builtin.systemd_service:
-    name: "postgresql@{{ postgresql_version }}-{{ citus_cluster }}.service"
+    name: "{{ __citus_node.unit }}"
     state: stopped
     daemon_reload: true

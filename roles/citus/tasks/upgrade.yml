@@ -1,79 +1,106 @@
 ---
-# The verb of playbooks/citus_upgrade.yml. What fails leaves the node that it is about with its old server running, and the
-# next run goes on from there.
+# Entry point of playbooks/citus_upgrade.yml. After a failure, the affected node still runs its old server, and a rerun resumes there.
 
-- name: Upgrade | Require the database, which confirms what is upgraded
-  ansible.builtin.assert:
-    that: citus_upgrade | default('') == citus_database
-    fail_msg: >-
-      [CITUS_TARGET_REQUIRED]
-      citus_upgrade: write the database of the cluster that is to be upgraded, {{ citus_database }}. No host was touched.
-    quiet: true
-  run_once: true
-  tags: [always]
+- name: Upgrade the cluster
+  any_errors_fatal: true
+  block:
+    - name: Upgrade | Require the database name as confirmation
+      ansible.builtin.assert:
+        that: citus_upgrade | default('') == citus_database
+        fail_msg: >-
+          [CITUS_TARGET_REQUIRED]
+          citus_upgrade: write the database of the cluster that is to be upgraded, {{ citus_database }}. No host was touched.
+        quiet: true
+      run_once: true
+      tags: [always]
 
-- name: Check the inventory, then the machines
-  ansible.builtin.import_tasks: observe.yml
-  vars:
-    __citus_upgrading: true
-  tags: [always]
+    - name: Validate the inventory and inspect the nodes
+      ansible.builtin.import_tasks: observe.yml
+      vars:
+        __citus_upgrading: true
+      tags: [always]
 
-- name: Upgrade | Lock the cluster
-  ansible.builtin.import_tasks: lock.yml
+    - name: Upgrade | Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
 
-- name: Upgrade | Check that the repositories have what is wanted
-  cistern.core.apt_candidates:
-    sources: "{{ __citus_sources | map('cistern.core.citus_with_key') }}"
-    packages: "{{ __citus_wanted_of_apt }}"
-  register: __citus_offered
-  check_mode: false
-  tags: [citus, citus_upgrade]
-
-- name: Upgrade | Refuse a version that is older than what a node has
-  ansible.builtin.assert:
-    that: __citus_downgrades == []
-    fail_msg: >-
-      [CITUS_DOWNGRADE_REFUSED]
-      {{ inventory_hostname }} has {{ __citus_downgrades | join(', ') }}, which is newer than what the repositories offer: a
-      server may not read what a newer one wrote. Nothing was changed.
-    quiet: true
-  tags: [citus, citus_upgrade]
-
-- name: Upgrade | Bring one node after the other to the new version, the coordinator last
-  ansible.builtin.include_tasks:
-    file: upgrade_node.yml
-    apply:
+    - name: Upgrade | Check that the repositories provide the requested versions
+      cistern.core.apt_candidates:
+        sources: "{{ __citus_apt_query.sources }}"
+        packages: "{{ __citus_apt_query.packages }}"
+      register: __citus_offered
+      check_mode: false
       tags: [citus, citus_upgrade]
-  loop: "{{ __citus_batches }}"
-  loop_control:
-    loop_var: __citus_batch
-  tags: [citus, citus_upgrade]
 
-- name: Upgrade | Bring the extensions of every node to the new version
-  community.postgresql.postgresql_ext:
-    name: "{{ __citus_extension }}"
-    version: latest
-    login_db: "{{ citus_database }}"
-    login_unix_socket: "{{ __citus_login.login_unix_socket }}"
-    login_port: "{{ __citus_login.login_port }}"
-  become: true
-  become_user: postgres
-  environment:
-    # the module asks for functions without their schema, and the application can put others into its database
-    PGOPTIONS: -c citus.enable_ddl_propagation=off -c search_path=pg_catalog
-  # citus_columnar has a version of its own, and stays behind where nobody thinks of it
-  loop: "{{ __citus_old_extensions }}"
-  loop_control:
-    loop_var: __citus_extension
-  when: not ansible_check_mode
-  tags: [citus, citus_upgrade]
+    - name: Upgrade | Refuse a downgrade
+      ansible.builtin.assert:
+        that: __citus_packages.downgrades == []
+        fail_msg: >-
+          [CITUS_DOWNGRADE_REFUSED]
+          {{ inventory_hostname }} has {{ __citus_packages.downgrades | join(', ') }}, which is newer than what the repositories offer: a
+          server may not read what a newer one wrote. Nothing was changed.
+        quiet: true
+      tags: [citus, citus_upgrade]
 
-- name: Upgrade | Compare the nodes
-  ansible.builtin.import_tasks: versions.yml
-  when: not ansible_check_mode
-  tags: [citus, citus_upgrade]
+    - name: Upgrade | Upgrade one node at a time, the coordinator last
+      ansible.builtin.include_tasks:
+        file: upgrade_node.yml
+        apply:
+          tags: [citus, citus_upgrade]
+      loop: "{{ __citus_node.rolling_order }}"
+      loop_control:
+        loop_var: __citus_batch
+      tags: [citus, citus_upgrade]
 
-- name: Check the health of the cluster
-  ansible.builtin.import_tasks: health.yml
-  vars:
-    __citus_verifies: "{{ __citus_observes_cluster }}"
+    - name: Upgrade | Update the extensions
+      community.postgresql.postgresql_ext:
+        name: "{{ __citus_extension }}"
+        version: latest
+        login_db: "{{ citus_database }}"
+        login_unix_socket: "{{ __citus_node.socket_dir }}"
+        login_port: "{{ citus_port }}"
+      become: true
+      become_user: postgres
+      environment:
+        # The module calls functions without a schema, and the application could define its own.
+        PGOPTIONS: -c citus.enable_ddl_propagation=off -c search_path=pg_catalog
+      # citus_columnar is versioned separately from citus.
+      loop: "{{ __citus_packages.extensions }}"
+      loop_control:
+        loop_var: __citus_extension
+      when: not ansible_check_mode
+      tags: [citus, citus_upgrade]
+
+    - name: Compare the versions of the nodes
+      when: __citus_node.is_coordinator and not ansible_check_mode
+      tags: [citus, citus_upgrade]
+      block:
+        # Every name is schema-qualified, because the application could define overloads that would run as the superuser.
+        - name: Upgrade | Query the version of every node
+          community.postgresql.postgresql_query:
+            query: >-
+              SELECT nodename, success, result FROM pg_catalog.run_command_on_all_nodes($$
+                SELECT pg_catalog.json_build_object('server', pg_catalog.current_setting('server_version'),
+                  'library', pg_catalog.split_part(pg_catalog.citus_version(), ' on ', 1),
+                  'extensions', (SELECT pg_catalog.json_object_agg(extname, extversion ORDER BY extname) FROM pg_catalog.pg_extension
+                    WHERE pg_catalog.starts_with(extname::text, 'citus')))
+              $$) JOIN pg_catalog.pg_dist_node USING (nodeid)
+            login_db: "{{ citus_database }}"
+            login_unix_socket: "{{ __citus_node.socket_dir }}"
+            login_port: "{{ citus_port }}"
+          become: true
+          become_user: postgres
+          register: __citus_versions
+          changed_when: false
+
+        - name: Upgrade | Require the same version on all nodes
+          ansible.builtin.assert:
+            that: __citus_versions.query_result | map(attribute='result') | unique | length == 1
+            fail_msg: >-
+              [CITUS_NODE_VERSION_MISMATCH] The nodes differ: {{ __citus_versions.query_result | map(attribute='nodename')
+              | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
+            success_msg: "[CITUS_NODE_VERSIONS] All nodes have {{ __citus_versions.query_result[0].result }}"
+
+    - name: Check the health of the cluster
+      ansible.builtin.import_tasks: health.yml
+      vars:
+        __citus_verifies: "{{ __citus_node.is_coordinator and __citus_node.is_present }}"

@@ -1,42 +1,42 @@
 ---
-# One node. Its server goes on with the old program until the new one, with its libraries, has been tried.
+# The old server keeps running until the new binaries and libraries have been tested.
 
-- name: Upgrade | Write the repositories and their keys
-  cistern.core.managed_files:
-    files: __citus_apt_files + __citus_offered.key_files
-  when: inventory_hostname == __citus_batch and __citus_upgrades != {} and not __citus_has_failed_before
+- name: Upgrade one node
+  when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
+  block:
+    - name: Upgrade | Add the repositories and their keys
+      cistern.core.managed_files:
+        files: "{{ __citus_packages.files }}"
+      when: __citus_packages.upgrades != {}
 
-- name: Upgrade | Install the packages without a restart
-  ansible.builtin.apt:
-    name: "{{ __citus_offered.install }}"
-    state: present
-    update_cache: true
-    install_recommends: false
-    allow_change_held_packages: true
-    # the package would restart the server at once, and untried
-    policy_rc_d: 101
-  when: >-
-    inventory_hostname == __citus_batch and __citus_upgrades != {} and not __citus_has_failed_before and not ansible_check_mode
+    - name: Upgrade | Install the packages without a restart
+      ansible.builtin.apt:
+        name: "{{ __citus_offered.install }}"
+        state: present
+        update_cache: true
+        install_recommends: false
+        allow_change_held_packages: true
+        # The package would otherwise restart the server before it is tested.
+        policy_rc_d: 101
+      when: __citus_packages.upgrades != {} and not ansible_check_mode
 
-- name: Upgrade | Try the new libraries, then restart
-  cistern.core.citus_server:
-    phase: restart
-    node: __citus_server_args
-    upgrades: "{{ __citus_upgrades }}"
-  when: inventory_hostname == __citus_batch and not __citus_has_failed_before
+    - name: Upgrade | Test the new libraries, then restart
+      cistern.core.citus_server:
+        phase: restart
+        node: "{{ __citus_server }}"
+        upgrades: "{{ __citus_packages.upgrades }}"
 
-- name: Upgrade | Observe the machine again
-  ansible.builtin.include_tasks:
-    file: machine.yml
-    apply:
-      tags: [citus, citus_upgrade]
-  when: inventory_hostname == __citus_batch and not __citus_has_failed_before
+    # A skipped import would overwrite the other nodes' observations.
+    - name: Upgrade | Inspect the node again
+      ansible.builtin.include_tasks:
+        file: machine.yml
+        apply:
+          tags: [citus, citus_upgrade]
 
-- name: Upgrade | Hold the packages at this version
-  ansible.builtin.dpkg_selections:
-    name: "{{ __citus_held }}"
-    selection: "{{ 'hold' if citus_package_hold | bool else 'install' }}"
-  loop: "{{ __citus_wrongly_held }}"
-  loop_control:
-    loop_var: __citus_held
-  when: inventory_hostname == __citus_batch and not __citus_has_failed_before
+    - name: Upgrade | Hold or release the packages
+      ansible.builtin.dpkg_selections:
+        name: "{{ __citus_held }}"
+        selection: "{{ __citus_packages.selection }}"
+      loop: "{{ __citus_packages.wrongly_held }}"
+      loop_control:
+        loop_var: __citus_held

@@ -1,7 +1,7 @@
 ---
-# Wrong input ends here: all errors at once, before a machine is touched.
+# Reports all inventory errors together, before any host is contacted.
 
-- name: Validate | Validate the inventory of Citus
+- name: Validate | Validate the Citus inventory
   cistern.core.citus_check:
     names: "{{ __citus_validate_target | default('') }}"
   register: __citus_check

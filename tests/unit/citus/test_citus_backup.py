@@ -8,7 +8,6 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.filter import citus
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import BINARY
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
 
@@ -99,43 +98,3 @@ def test_pgbackrest_takes_the_file(tmp_path):
     words = [BINARY, f"--config={tmp_path}/x.conf", "--stanza=db1", "--log-level-stderr=warn", "info"]
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "") and "missing stanza path" in done.stdout
-
-
-# -- the filters
-
-
-@pytest.mark.parametrize(
-    ("host", "stanza"), [("db1", "db1"), ("db-1.prod.example.net", "db-1.prod.example.net"), ("db 1/ä", "db-1--")]
-)
-def test_a_node_is_known_to_the_repository_by_its_name(host, stanza):
-    node = {"host": host, "address": "10.0.0.1", "port": 5432, "state": "present", "coordinates": True}
-    assert citus.citus_backup_node(node) == {"host": host, "address": "10.0.0.1", "port": 5432, "stanza": stanza}
-
-
-TIMERS = [
-    {"verb": "full", "does": "Take a full backup", "calendar": "weekly", "runs": True},
-    {"verb": "verify", "does": "Restore it", "calendar": "", "runs": False},
-]
-
-
-@pytest.mark.parametrize(("declared", "absent"), [(True, [False, True]), (False, [True, True])])
-def test_a_timer_is_absent_where_nothing_runs(declared, absent):
-    found = citus.citus_backup_timers(TIMERS, {"owner": "root"}, "backup-x", declared)
-    paths = [f"/etc/systemd/system/backup-x@{verb}.timer" for verb in ("full", "verify")]
-    assert [(each["path"], each["absent"]) for each in found["files"]] == list(zip(paths, absent))
-    assert [(each["files"], each["absent"]) for each in found["units"]] == [
-        ([path], no) for path, no in zip(paths, absent)
-    ]
-    assert found["files"][0]["vars"] == {"does": "Take a full backup", "calendar": "weekly"}
-    # systemd judges those that it will read
-    checked = [{"command": ["systemd-analyze", "calendar", "weekly"], "files": paths[:1]}]
-    assert found["checks"] == (checked if declared else [])
-
-
-def test_what_came_up_in_a_restore_is_told_with_its_host():
-    hostvars = {
-        "a": {"fetched": {"problem": ""}, "closed": {"skipped": True}},
-        "b": {"fetched": {"problem": "no room"}, "closed": None},
-        "c": {},
-    }
-    assert citus.citus_restore_problems(["fetched", "closed"], ["a", "b", "c"], hostvars) == ["b: no room"]

@@ -1,0 +1,186 @@
+"""The pgBackRest configuration of a Citus node, and the services and timers that run module_utils/backup."""
+
+import posixpath
+import re
+from functools import cached_property
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import (
+    SOCKET_DIR,
+    ClusterModel,
+    select_endpoint,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file, program_files
+
+DEFAULTS = {
+    "full": "weekly",
+    "differential": "daily",
+    "restore_point": "hourly",
+    "verify": "weekly",
+    "keep": {"full": 4},
+    "ssh_key": "",
+    "known_hosts": "",
+    "pause_workers": False,
+    "options": {},
+}
+HEADER = "# Written by Cistern from citus_backup; then playbooks/citus.yml.\n"
+PROGRAM_DIR = "/usr/local/lib/cistern"
+UNIT_DIR = "/etc/systemd/system"
+# The textfile directory of the packaged node exporter.
+METRICS_DIR = "/var/lib/prometheus/node-exporter"
+
+
+def format_stanza(host):
+    """Return a node's name in the repository: its inventory name, in the characters that pgBackRest accepts."""
+    return re.sub(r"[^A-Za-z0-9._-]", "-", host)
+
+
+class BackupModel(ClusterModel):
+    """Without citus_backup, and on a node that is leaving, the files and units are marked absent."""
+
+    @cached_property
+    def settings(self):
+        return {**DEFAULTS, **(self["citus_backup"] or {})}
+
+    @property
+    def stanzas(self):
+        """[{host, address, port, stanza}] for the present nodes, with the coordinator first."""
+        return [{**select_endpoint(node), "stanza": format_stanza(node["host"])} for node in self.present_nodes]
+
+    @property
+    def config_path(self):
+        return self._format_path("conf")
+
+    @property
+    def paths(self):
+        """The `node` argument of backup.settings()."""
+        return {
+            "stanza": format_stanza(self.host),
+            "data_dir": self["citus_data_dir"],
+            "port": self["citus_port"],
+            "socket_dir": SOCKET_DIR,
+            "lock_dir": f"{self.backup_state_dir}/pgbackrest",
+            "ssh_key": self._format_path("ssh-key"),
+            "known_hosts": self._format_path("known-hosts"),
+        }
+
+    @property
+    def archive_command(self):
+        command = f"pgbackrest --config={self.config_path} --stanza={format_stanza(self.host)} archive-push %p"
+        return command if self.is_backed_up else ""
+
+    def list_archive_files(self):
+        """Return the files that must exist before the server archives WAL."""
+        config = key = known_hosts = ""
+        if self.is_backed_up:
+            config = HEADER + backup.settings(self.settings, self.paths)
+            key, known_hosts = (self.settings[name] or "" for name in ("ssh_key", "known_hosts"))
+        return [
+            managed_file(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
+            managed_file(
+                self.paths["ssh_key"], "0600", "postgres", content=f"{key.strip()}\n", secret=True, absent=not key
+            ),
+            managed_file(self.paths["known_hosts"], content=f"{known_hosts.strip()}\n", absent=not known_hosts),
+        ]
+
+    def build_units(self):
+        """Return the arguments of systemd_units."""
+        is_absent, files, checks = not self.is_backed_up, self._list_service_files(), []
+        # This unit comes first, so that no timer starts if the stanza cannot be created.
+        units = [{"name": f"{self.backup_unit}-stanza.service", "files": [self.config_path], "absent": is_absent}]
+        for operation, description, calendar in self._list_timers():
+            name, is_unused = f"{self.backup_unit}@{operation}.timer", is_absent or not calendar
+            path, values = f"{UNIT_DIR}/{name}", {"description": description, "calendar": calendar}
+            template = "etc/systemd/system/cistern-citus-backup@.timer.j2"
+            files.append(managed_file(path, template=template, vars=values, absent=is_unused))
+            units.append({"name": name, "files": [path], "absent": is_unused})
+            if not is_unused:
+                checks.append({"command": ["systemd-analyze", "calendar", calendar], "files": [path]})
+        if self.is_backed_up:
+            files += program_files(PROGRAM_DIR, "backup")
+            if directory := backup.outline(self.settings)["folder"]:
+                files.append(managed_file(directory, "0750", "postgres"))
+        sweep = [] if is_absent else [f"{PROGRAM_DIR}/backup/*.py", f"{PROGRAM_DIR}/backup/*/*.py"]
+        return {"files": [*files, *self._list_metrics_files()], "units": units, "sweep": sweep, "checks": checks}
+
+    def check_request(self):
+        """Return the reason why citus_backup.yml cannot run, or ""."""
+        if not self["citus_backup"]:
+            return "[BACKUP_NOT_CONFIGURED] citus_backup: is not set. Set it for all nodes and run playbooks/citus.yml"
+        if not re.match(r"[A-Za-z0-9._-]{0,63}$", str(self.variables.get("citus_backup_point") or "")):
+            return (
+                "[BACKUP_POINT_NAME_INVALID] citus_backup_point: "
+                "must have at most 63 letters, digits, dots, hyphens and underscores"
+            )
+        if self.variables.get("citus_backup_now") != self["citus_database"]:
+            return f"[BACKUP_TARGET_INVALID] citus_backup_now: must be the cluster's database, {self['citus_database']}"
+        return ""
+
+    def _format_path(self, extension):
+        return f"/etc/pgbackrest/cistern-{self['citus_cluster']}.{extension}"
+
+    @property
+    def _metrics_path(self):
+        return f"{METRICS_DIR}/{self.backup_unit}.prom"
+
+    def _list_timers(self):
+        """Return (operation, description, calendar). The calendar is empty if this node does not run the operation."""
+        return [
+            ("full", "Take a full backup", self.settings["full"]),
+            ("differential", "Take a differential backup", self.settings["differential"]),
+            ("check", "See whether WAL arrives in the repository", "hourly"),
+            ("point", "Make a restore point", self.settings["restore_point"] if self.is_coordinator else ""),
+            ("verify", "Restore and count the newest backup", self.settings["verify"]),
+        ]
+
+    def _list_service_files(self):
+        job_path = f"/etc/cistern/citus-backup-{self['citus_cluster']}.json"
+        service = {
+            "server_unit": self.unit,
+            "job_path": job_path,
+            "state_dir": self.backup_state_dir.removeprefix("/var/lib/"),
+            "metrics_dir": METRICS_DIR if self.is_monitored else "",
+            "repository_dir": backup.outline(self.settings)["folder"] if self.is_backed_up else "",
+            "spool_dir": (self.settings["options"] or {}).get("spool-path", "/var/spool/pgbackrest"),
+            "data_parent_dir": posixpath.dirname(self["citus_data_dir"].rstrip("/")),
+        }
+        prefix = f"{UNIT_DIR}/{self.backup_unit}"
+        files = [
+            (job_path, "etc/cistern/citus-backup.json.j2", {"job": self._build_job()}),
+            (f"{prefix}@.service", "etc/systemd/system/cistern-citus-backup@.service.j2", service),
+            (f"{prefix}-stanza.service", "etc/systemd/system/cistern-citus-backup-stanza.service.j2", service),
+        ]
+        return [
+            managed_file(path, template=template, vars=values, absent=not self.is_backed_up)
+            for path, template, values in files
+        ]
+
+    def _list_metrics_files(self):
+        if not (self.is_backed_up and self.is_monitored):
+            return [managed_file(self._metrics_path, absent=True)]
+        return [
+            managed_file(
+                "/etc/sysusers.d/cistern-citus-backup.conf", template="etc/sysusers.d/cistern-citus-backup.conf.j2"
+            ),
+            managed_file("/etc/tmpfiles.d/cistern-report.conf", template="etc/tmpfiles.d/cistern-report.conf.j2"),
+        ]
+
+    def _build_job(self):
+        """Return the configuration of the backup programs. It is world-readable."""
+        return {
+            "host": self.host,
+            "deployment": self["citus_database"],
+            "stanza": format_stanza(self.host),
+            "config": self.config_path,
+            "data_dir": self["citus_data_dir"],
+            "binaries": f"/usr/lib/postgresql/{self['postgresql_version']}/bin",
+            "port": int(self["citus_port"]),
+            "coordinates": self.is_coordinator,
+            "coordinator": {"address": self.coordinator["address"], "port": int(self.coordinator["port"])},
+            "nodes": self.stanzas,
+            "shown": backup.outline(self.settings)["shown"],
+            **{key: self.settings[key] for key in ("full", "differential", "restore_point", "verify", "keep")},
+            "pause_workers": boolean(self.settings["pause_workers"], strict=False),
+            "metrics": self._metrics_path if self.is_monitored else "",
+        }

@@ -1,0 +1,156 @@
+"""The base of the Citus models: the cluster that citus_check validated, and the current host's place in it."""
+
+from functools import cached_property
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model
+
+CHECK, OBSERVED = "__citus_check", "__citus_observed"
+SOCKET_DIR = "/var/run/postgresql"
+# The common name in every certificate that the role's CA signs.
+COMMON_NAME = "citus-node"
+
+
+def select_endpoint(node):
+    """Return {host, address, port}, which is how the modules identify a node."""
+    return {key: node[key] for key in ("host", "address", "port")}
+
+
+def find_failed_hosts(hosts, variables):
+    """Return the members of `hosts` that the play has dropped, usually because they failed or were unreachable."""
+    dropped = {*variables["ansible_play_hosts_all"]} - {*variables["ansible_play_hosts"]}
+    return [host for host in hosts if host in dropped]
+
+
+class ClusterModel(Model):
+    """A node is {host, address, port, state, coordinates}. The play may also contain hosts that are not nodes."""
+
+    @cached_property
+    def check(self):
+        return self.require_result(CHECK)
+
+    @property
+    def nodes(self):
+        """All nodes, with the coordinator first."""
+        return self.check["nodes"]
+
+    @property
+    def present_nodes(self):
+        return [node for node in self.nodes if node["state"] == "present"]
+
+    @property
+    def present_hosts(self):
+        return [node["host"] for node in self.present_nodes]
+
+    @property
+    def play_hosts(self):
+        """The nodes that --limit includes, in the order for rolling changes: workers first, the coordinator last."""
+        coordinator, *workers = (node["host"] for node in self.nodes)
+        return [host for host in (*workers, coordinator) if host in self["ansible_play_hosts_all"]]
+
+    @property
+    def is_limited(self):
+        return not {*self.present_hosts} <= {*self.play_hosts}
+
+    @property
+    def coordinator(self):
+        return self.check["coordinator"]
+
+    @property
+    def is_coordinator(self):
+        return self.host == self.coordinator["host"]
+
+    @property
+    def is_present(self):
+        """Whether the host is a node that stays in the cluster."""
+        return self.host in self.present_hosts
+
+    @property
+    def is_backed_up(self):
+        return self.is_present and bool(self["citus_backup"])
+
+    @property
+    def is_monitored(self):
+        return bool(self.groups["monitoring"])
+
+    @property
+    def unit(self):
+        return f"postgresql@{self['postgresql_version']}-{self['citus_cluster']}.service"
+
+    @property
+    def backup_unit(self):
+        """The prefix of the backup services and timers."""
+        return f"cistern-citus-backup-{self['citus_cluster']}"
+
+    @property
+    def backup_state_dir(self):
+        return f"/var/lib/cistern/citus-backup/{self['citus_cluster']}"
+
+    @property
+    def common_names(self):
+        """The common names that identify a node to its peers."""
+        return [COMMON_NAME, *self.check["names"]]
+
+    @property
+    def report(self):
+        """The observed state of this node."""
+        return self.require_result(OBSERVED)["node"]
+
+    def get_report(self, host):
+        """Return the observed state of a node, or {} if it was not observed."""
+        return self.get_result(OBSERVED, host).get("node") or {}
+
+    def list_application_roles(self):
+        """Return each node's {name, next, whole} for the application's database role, with the coordinator's first.
+
+        The application has two roles and alternates between them at each password rotation. New nodes are omitted.
+        """
+        roles = ((self.get_report(host).get("database") or {}).get("role") for host in self.present_hosts)
+        return [role for role in roles if role]
+
+    def needs_run(self):
+        """Whether this host continues after the observation. All nodes continue if one of them needs changes."""
+        hosts = self.play_hosts
+        if self.host not in hosts or find_failed_hosts(hosts, self.variables):
+            return False
+        is_due = any(self.get_result(OBSERVED, host).get("due", {}).get("node", True) for host in hosts)
+        return is_due or bool(self.require_result("__citus_validated")["lost"])
+
+    def describe_node(self):
+        """Return the values for task arguments and conditions that need no observation."""
+        return {
+            "is_present": self.is_present,
+            "is_coordinator": self.is_coordinator,
+            "is_backed_up": self.is_backed_up,
+            "has_failed_peer": bool(find_failed_hosts(self.play_hosts, self.variables)),
+            "rolling_order": self.play_hosts,
+            "endpoints": [select_endpoint(node) for node in self.nodes],
+            "unit": self.unit,
+            "socket_dir": SOCKET_DIR,
+            "backup_unit": self.backup_unit,
+            "backup_state_dir": self.backup_state_dir,
+        }
+
+    def list_locks(self):
+        """Return [{name, host}] for deployment_lock. The result is the same on every host of the play."""
+        return lock_candidates({"cluster": {"instances": [node["host"] for node in self.nodes]}}, "citus", ["cluster"])
+
+    def build_cluster_args(self):
+        return {
+            "database": self["citus_database"],
+            "port": self["citus_port"],
+            "coordinator": select_endpoint(self.coordinator),
+            "nodes": [{**select_endpoint(node), "state": node["state"]} for node in self.nodes[1:]],
+            "rebalance": self["citus_rebalance"],
+            "seconds": self["citus_move_seconds"],
+        }
+
+    def build_topology_args(self):
+        """Return the arguments of citus_node. It tests the connections between nodes if a node was reconfigured."""
+        reports = {endpoint_of(node): self.get_report(node["host"]) for node in self.nodes}
+        return {
+            **self.build_cluster_args(),
+            "free_bytes": {name: report["free_bytes"] for name, report in reports.items() if "free_bytes" in report},
+            "prove": any(self.get_result("__citus_configured", host).get("changed") for host in self.play_hosts),
+        }

@@ -1,0 +1,178 @@
+"""The models of citus_restore.yml and citus_rotate.yml."""
+
+from functools import cached_property
+
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.backup_model import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.server_model import ServerModel
+
+RESTORE_OBSERVED = "__citus_restore_observed"
+RESTORE_PHASES = (
+    "__citus_restore_fetched",
+    "__citus_restore_closed",
+    "__citus_restore_replaced",
+    "__citus_restore_proven",
+)
+# The restore services mount citus_restore_backup here, in their private /tmp.
+SOURCE_PATHS = {
+    "lock_dir": "/tmp/source/lock",
+    "ssh_key": "/tmp/source/ssh-key",
+    "known_hosts": "/tmp/source/known-hosts",
+}
+DEFAULT_GRACE_SECONDS = 300
+
+
+class RestoreModel(ClusterModel):
+    @property
+    def source(self):
+        """The backup settings of another environment to restore from, or {}."""
+        return self.variables.get("citus_restore_backup") or {}
+
+    @cached_property
+    def observations(self):
+        """{host: result of the observe phase}. Every node is queried, because a repository may be local to each."""
+        return {host: self.get_result(RESTORE_OBSERVED, host) for host in self.present_hosts}
+
+    @property
+    def journals(self):
+        """{host: progress of a restore that has begun}."""
+        return {host: result["journal"] for host, result in self.observations.items()}
+
+    @property
+    def repository(self):
+        """The `found` argument of restore.plan()."""
+        results = self.observations.values()
+        return {
+            "points": self.observations[self.coordinator["host"]]["points"],
+            "away": "; ".join(dict.fromkeys(result["away"] for result in results if result["away"])),
+            "disks": {host: result["disk"] for host, result in self.observations.items()},
+            "backups": {stanza: backups for result in results for stanza, backups in result["backups"].items()},
+        }
+
+    def check_request(self):
+        """Return the reasons why the restore cannot start."""
+        database, errors = self["citus_database"], []
+        if self.variables.get("citus_restore") != database:
+            errors.append(f"[RESTORE_TARGET_INVALID] citus_restore: must be the cluster's database, {database}")
+        if not self["citus_backup"]:
+            errors.append("[BACKUP_NOT_CONFIGURED] citus_backup: must be set, because it installs the restore programs")
+        if self.is_limited:
+            errors.append("[RESTORE_LIMIT_NOT_ALLOWED] --limit: a restore must include all nodes. Remove --limit")
+        if self.source and (missing := [key for key in ("repository", "password") if key not in self.source]):
+            errors.append(f"[VAR_MISSING] citus_restore_backup: has no {' and no '.join(missing)}")
+        return errors
+
+    def build_args(self):
+        """Return the arguments that all phases of citus_restore share. They contain secrets."""
+        server, plan = ServerModel(self.variables), {}
+        if self.get_result(RESTORE_OBSERVED):
+            plan = {**self._plan()["nodes"].get(self.host, {}), "role": self._find_application_role()}
+        return {
+            "node": {
+                "version": self["postgresql_version"],
+                "cluster": self["citus_cluster"],
+                "data_dir": self["citus_data_dir"],
+                "port": int(self["citus_port"]),
+                "database": self["citus_database"],
+                "roles": self.check["roles"],
+            },
+            "password": self["citus_password"],
+            "unit": self.backup_unit,
+            "state": self.backup_state_dir,
+            "source": self._render_source(server.backup.paths) if self.source else {},
+            "plan": plan,
+            "hba": {"open": server.describe_hba_file(), "closed": server.describe_hba_file(is_restoring=True)},
+        }
+
+    def describe_status(self):
+        """Return {points} without citus_restore_to, and otherwise {errors, has_previous_data, problems}.
+
+        `errors` prevent the restore. `problems` occurred in its phases, on any node, and cause a rollback.
+        """
+        if not self.variables.get("citus_restore_to"):
+            return {"points": restore.lines(self.repository)}
+        problems = [
+            with_context(host, problem)
+            for register in RESTORE_PHASES
+            for host in self.present_hosts
+            if (problem := self.get_result(register, host).get("problem"))
+        ]
+        return {
+            "errors": self._plan()["errors"],
+            "has_previous_data": self.journals[self.host].get("state") not in ("closed", "replaced"),
+            "problems": problems,
+        }
+
+    def _plan(self):
+        coordinator, *workers = BackupModel(self.variables).stanzas
+        nodes = [*({**node, "coordinates": False} for node in workers), {**coordinator, "coordinates": True}]
+        target, source = self["citus_restore_to"], self.variables.get("citus_restore_source", "")
+        database = self["citus_database"]
+        return restore.plan(target, self.repository, nodes, self.journals, source, database, self.confirmations)
+
+    def _find_application_role(self):
+        """Return the role in use before the restore, from the servers or from the journal of an interrupted run."""
+        results = [self.get_result("__citus_role_before", host) for host in self.present_hosts]
+        return next((result["role"] for result in (*results, *self.journals.values()) if result.get("role")), "")
+
+    def _render_source(self, paths):
+        """An unset file stays empty: the module censors these values, and would censor every newline of its result."""
+        key, known_hosts = self.source.get("ssh_key"), self.source.get("known_hosts")
+        return {
+            "conf": backup.settings({**self.source, "keep": {}}, {**paths, **SOURCE_PATHS}),
+            "ssh-key": f"{key}\n" if key else "",
+            "known-hosts": f"{known_hosts}\n" if known_hosts else "",
+        }
+
+
+class RotationModel(ClusterModel):
+    def check_request(self):
+        """Return the reason why the password cannot be rotated now, or ""."""
+        roles = self.list_application_roles()
+        if self.is_limited:
+            return "[CITUS_ROTATION_LIMIT_PARTIAL] --limit: a rotation must include all nodes. Remove --limit"
+        if not roles:
+            return (
+                f"[CITUS_ROLE_MISSING] citus_rotate: the role {self['citus_role']} does not exist yet. "
+                "Run playbooks/citus.yml"
+            )
+        if all(role["whole"] for role in roles):
+            return (
+                f"[CITUS_PASSWORD_UNCHANGED] citus_rotate: {self['citus_database']} already accepts only this "
+                "citus_password. Set the new password first"
+            )
+        if not roles[0]["next"]:
+            return (
+                "[CITUS_ROTATION_IN_PROGRESS] citus_rotate: a rotation to a different citus_password has not finished. "
+                "Set citus_password to that password again and rerun"
+            )
+        if hosts := [host for host in self.groups["redis"] if self._get_warming_user(host) in self.check["roles"]]:
+            return (
+                "[CITUS_ROTATION_ROLE_SHARED] cache_warm_database: uses the application's role, whose name changes "
+                f"with each rotation. Use a separate role; see docs/cache-warm.md [{', '.join(hosts)}]"
+            )
+        return ""
+
+    def plan(self):
+        """Return the role that receives the new password, and the conditions for revoking the old one.
+
+        With `ends_early`, the grace period ends once no client uses the old password. That requires that every
+        application was restarted and that the operator did not set citus_rotate_seconds.
+        """
+        seconds, delivery = self.variables.get("citus_rotate_seconds"), check_delivery(self.inventory)
+        is_timed = seconds not in (None, "")
+        return {
+            "next_role": self.list_application_roles()[0]["next"],
+            "common_names": self.common_names,
+            "seconds": int(seconds) if is_timed else DEFAULT_GRACE_SECONDS,
+            "is_timed": is_timed,
+            "ends_early": not is_timed and delivery["restarted"],
+            "stale_applications": delivery["missing"],
+        }
+
+    def _get_warming_user(self, host):
+        database = self.inventory[host].get("cache_warm_database")
+        return database.get("user") if isinstance(database, dict) else None

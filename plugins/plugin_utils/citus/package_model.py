@@ -1,0 +1,128 @@
+"""The packages of a Citus node, their repositories, and the changes that an upgrade makes."""
+
+import re
+
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import due, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
+
+SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
+CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
+
+
+def attach_key(source):
+    """Return a repository with `key_url`, or with `key_content` if its key is a file on the controller."""
+    if re.match("https?://", source["key"]):
+        return {**source, "key_url": source["key"]}
+    return {**source, "key_content": certificates.text_of(source["key"])}
+
+
+def find_upgrades(offered, installed):
+    """Return {package: {has, gets}} for the packages whose version changes. `offered` contains "name=version"."""
+    upgrades = {}
+    for candidate in offered:
+        name, _sign, version = candidate.partition("=")
+        has = installed.get(name, {}).get("version", "")
+        if has != version:
+            upgrades[name] = {"has": has, "gets": version}
+    return upgrades
+
+
+def find_downgrades(upgrades):
+    """Return "name version" for the installed packages that are newer than their candidates."""
+    return [
+        f"{name} {change['has']}"
+        for name, change in upgrades.items()
+        if _parse_release(change["gets"]) < _parse_release(change["has"])
+    ]
+
+
+def _parse_release(version):
+    """Return the upstream part of a Debian version: [13, 2, 1] for 13.2.1.citus-1."""
+    found = re.match(r"(?:\d+:)?([\d.]*\d)", version)
+    return [int(part) for part in found[1].split(".")] if found else []
+
+
+class PackageModel(ClusterModel):
+    @property
+    def server_packages(self):
+        """The PostgreSQL package and the Citus package. citus_package_hold applies to these."""
+        postgresql = self["postgresql_version"]
+        return [
+            f"postgresql-{postgresql}",
+            schema.format_package(self["citus_package"], postgresql, self["citus_version"]),
+        ]
+
+    @property
+    def citus_prefix(self):
+        """The prefix of the Citus packages of every series for this PostgreSQL version."""
+        return f"postgresql-{self['postgresql_version']}-citus"
+
+    @property
+    def apt(self):
+        """{packages, held, hold} for due.apt_differs()."""
+        packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
+        if self.is_backed_up:
+            packages += ["pgbackrest", "acl"] if self.is_monitored else ["pgbackrest"]
+        return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
+
+    def list_sources(self):
+        """Return the APT repositories, each {name, uri, suite, components, key, key_path}."""
+        release, distribution = self.report["facts"]["release"], self.report["facts"]["distribution"].lower()
+        pgdg = {
+            "uri": "https://apt.postgresql.org/pub/repos/apt",
+            "suite": f"{release}-pgdg",
+            "components": ["main"],
+            "key": "https://www.postgresql.org/media/keys/ACCC4CF8.asc",
+        }
+        community = {
+            "uri": f"https://repos.citusdata.com/community/{distribution}/",
+            "suite": release,
+            "components": ["main"],
+            "key": "https://repos.citusdata.com/community/gpgkey",
+        }
+        postgresql = {"pgdg": pgdg, "repository": self["postgresql_apt_repository"]}
+        sources = {
+            "postgresql": postgresql.get(self["postgresql_package_source"]),
+            "citus": self["citus_apt_repository"] or community,
+        }
+        return [
+            {**source, "name": name, "key_path": f"/etc/apt/keyrings/cistern-{name}.asc"}
+            for name, source in sources.items()
+            if source
+        ]
+
+    def build_query(self):
+        """Return the arguments of apt_candidates."""
+        postgresql, citus = self.server_packages
+        return {
+            "sources": [attach_key(source) for source in self.list_sources()],
+            "packages": [
+                {"name": postgresql, "like": "postgresql-"},
+                {"name": citus, "version": self["citus_version"], "like": self.citus_prefix},
+            ],
+        }
+
+    def plan(self):
+        """Return the package changes. `files`, `install` and `upgrades` are complete once apt_candidates has run."""
+        installed, offered, apt = self.report["facts"]["packages"], self.get_result("__citus_offered"), self.apt
+        missing = [name for name in apt["packages"] if name not in installed]
+        candidates = offered.get("install", [])
+        upgrades = find_upgrades(candidates, installed)
+        extensions = self.report["database"].get("extensions", {})
+        sources = {"sources": self.list_sources()}
+        return {
+            "missing": missing,
+            "files": [
+                managed_file(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
+                managed_file(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
+                *offered.get("key_files", []),
+            ],
+            "install": [*candidates, *(name for name in missing if not name.startswith("postgresql-"))],
+            "wrongly_held": due.wrongly_held(installed, apt["held"], apt["hold"]),
+            "selection": "hold" if apt["hold"] else "install",
+            "upgrades": upgrades,
+            "downgrades": find_downgrades(upgrades),
+            "extensions": [name for name, extension in extensions.items() if extension.get("has")],
+        }

@@ -1,0 +1,224 @@
+"""The PostgreSQL server of a Citus node: its files, its certificate, and the steps that a run must take."""
+
+import ipaddress
+from functools import cached_property
+
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import due, package_model
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.backup_model import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import CHECK, COMMON_NAME, ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
+
+TLS_DIR = "/etc/ssl/cistern-citus"
+HOST_CA = f"{TLS_DIR}/ca.crt"
+RENEWAL_DAYS = 30
+# The columns of pg_hba.conf, with the defaults for a rule of citus_hba.
+HBA_RULE = {"type": "hostssl", "database": "all", "user": None, "address": "", "method": "scram-sha-256", "options": ""}
+
+
+def format_network(address):
+    """Return an address for pg_hba.conf: a single-host network, or an unchanged host name."""
+    try:
+        return str(ipaddress.ip_network(address))
+    except ValueError:
+        return address
+
+
+def format_hba_rule(rule, roles):
+    """Return a rule of citus_hba as a line of pg_hba.conf. A rule for the application covers both of its `roles`."""
+    users = str(rule["user"]).split(",")
+    user = ",".join([*users, *(roles[1:] if roles[0] in users else [])])
+    return "   ".join(str(value) for value in {**HBA_RULE, **rule, "user": user}.values() if value not in ("", None))
+
+
+def _deduplicate(names):
+    """Return the first spelling of each name, ignoring case."""
+    spellings: dict = {}
+    for name in names:
+        spellings.setdefault(str(name).lower(), name)
+    return list(spellings.values())
+
+
+class ServerModel(ClusterModel):
+    def __init__(self, variables):
+        super().__init__(variables)
+        self.backup, self.packages = BackupModel(variables), package_model.PackageModel(variables)
+
+    @property
+    def observers(self):
+        """The database roles of local services that read statistics. They use peer authentication."""
+        return ["cistern-exporter"] if self.is_monitored else []
+
+    @property
+    def mapped_roles(self):
+        """The database roles that a node may use on its peers."""
+        rules = sorted(self["citus_hba"] or [], key=lambda rule: "method" in rule)
+        users = [rule["user"] for rule in rules if rule.get("method") != "reject"]
+        return _deduplicate(name for name in ("postgres", *self.check["roles"], *users) if name != "all")
+
+    @property
+    def start_file(self):
+        """start.conf, which exists wherever the database cluster does."""
+        return self._describe_config_file("start.conf", "0644", is_present=self.is_present)
+
+    def describe_hba_file(self, is_restoring=False):
+        """Return pg_hba.conf. A node that is leaving keeps its access until it is removed from the inventory."""
+        return self._describe_config_file(
+            "pg_hba.conf",
+            "0640",
+            observers=self.observers,
+            node_networks=[format_network(node["address"]) for node in self.nodes],
+            mapped_roles=self.mapped_roles,
+            application_roles=self.check["roles"],
+            rules=[format_hba_rule(rule, self.check["roles"]) for rule in self["citus_hba"] or []],
+            is_restoring=is_restoring,
+        )
+
+    def _describe_config_file(self, name, mode, **values):
+        path = f"/etc/postgresql/{self['postgresql_version']}/{self['citus_cluster']}/{name}"
+        return managed_file(path, mode, "postgres", template=f"etc/postgresql/cluster/{name}.j2", vars=values)
+
+    def _list_files(self):
+        quoted_names = [
+            name if name == COMMON_NAME else '"' + str(name).replace('"', '""') + '"' for name in self.common_names
+        ]
+        return [
+            managed_file(HOST_CA, content=self.tls["ca_content"]),
+            self.start_file,
+            self.describe_hba_file(),
+            self._describe_config_file(
+                "pg_ident.conf", "0640", common_names=quoted_names, mapped_roles=self.mapped_roles
+            ),
+            managed_file(
+                f"/etc/needrestart/conf.d/cistern-citus-{self['citus_cluster']}.conf",
+                template="etc/needrestart/conf.d/cistern-citus.conf.j2",
+                absent=not self.is_enabled("citus_package_hold"),
+            ),
+            *self.backup.list_archive_files(),
+        ]
+
+    def _needs_certificate(self, host):
+        return bool(self.get_report(host).get("tls", {}).get("why"))
+
+    @cached_property
+    def tls(self):
+        """The `tls` option of citus_server."""
+        directory = self["citus_ca_dir"]
+        authority, external = certificates.signing_authority(directory), issued.certificate(directory, self.host)
+        # Unless this node needs a certificate, the register belongs to another service on the host.
+        signed = self.get_result("__certificates_signed") if self._needs_certificate(self.host) else {}
+        return {
+            "ca": HOST_CA,
+            "certificate": f"{TLS_DIR}/node.crt",
+            "key": f"{TLS_DIR}/node.key",
+            "ca_content": authority + certificates.trusted_authorities(directory),
+            "authority": authority,
+            "names": _deduplicate([self["citus_address"], *self["citus_certificate_names"]]),
+            "rotate": self.is_enabled("citus_rotate_certificates"),
+            "days_left": RENEWAL_DAYS,
+            "issued": bool(external),
+            "certificate_content": external or signed.get("certificate", ""),
+        }
+
+    def build_args(self):
+        """Return the arguments that all phases of citus_server share. They contain secrets."""
+        return {
+            "host": self.host,
+            "confirm": self.confirmations,
+            "version": self["postgresql_version"],
+            "cluster": self["citus_cluster"],
+            "data_dir": self["citus_data_dir"],
+            "port": self["citus_port"],
+            "address": self["citus_address"],
+            "addresses": self["citus_bind"],
+            "nodes": len(self.present_nodes),
+            "clients": self["citus_client_connections"],
+            "layers": [self[layer] for layer in LAYERS],
+            "conf": self._describe_config_file("conf.d/50-cistern.conf", "0644"),
+            "files": self._list_files(),
+            "archive_command": self.backup.archive_command,
+            "tls": self.tls,
+            "database": {"name": self["citus_database"], "roles": self.check["roles"]},
+            "password": self["citus_password"],
+            "packages": [*self.packages.apt["packages"], f"{self.packages.citus_prefix}*"],
+        }
+
+    def build_observation(self):
+        """Return a request for the observe action, or {} if the host is not a node or citus_check did not run."""
+        if all(node["host"] != self.host for node in self.get_result(CHECK).get("nodes", [])):
+            return {}
+        start_file = self.start_file["path"]
+        request = {
+            "node": {
+                **self.build_args(),
+                "claims": self.check["claims"].get(self.host, {}),
+                "other_files": [
+                    package_model.SOURCES_FILE,
+                    package_model.CREATECLUSTER_FILE,
+                    start_file,
+                    f"{self.backup_state_dir}/{journal.CLOSED}",
+                ],
+            },
+            "due": {
+                "node": {
+                    "state": "present" if self.is_present else "absent",
+                    "start_file": start_file,
+                    "apt": self.packages.apt,
+                    "role": self["citus_role"],
+                    "observers": self.observers,
+                    "backup": "" if self.is_backed_up else self.backup_unit,
+                }
+            },
+        }
+        if self.is_coordinator and self.is_present:
+            request["cluster"] = self.build_cluster_args()
+            if tables := self["citus_tables"]:
+                request["tables"] = {"database": self["citus_database"], "port": self["citus_port"], "tables": tables}
+        if self.is_backed_up:
+            request["node_backup"] = self.backup.build_units()
+        return request
+
+    def plan_changes(self):
+        """Return which steps this node needs, and their arguments. `restarts` lists hosts and is equal on all nodes."""
+        report, is_present, roles = self.report, self.is_present, self.list_application_roles()
+        pending = [host for host in self.play_hosts if self.get_result("__citus_configured", host).get("pending")]
+        return {
+            "needs_packages": is_present and due.apt_differs(report["facts"]["packages"], self.packages.apt),
+            "needs_configuration": is_present and (report["differs"] or self._needs_certificate(self.host)),
+            "needs_database": is_present
+            and due.database_differs(report["database"], self["citus_role"], self.observers),
+            "needs_backup_units": self.is_backed_up or due.has_backup_units(report, self.backup_unit),
+            "needs_stop": not is_present and self.start_file["path"] in report["facts"]["files"],
+            "restarts": pending if self["citus_restart_policy"] == "rolling" else [],
+            "role": roles[0]["name"] if roles else self["citus_role"],
+            "observers": self.observers,
+            "start_file": self.start_file,
+        }
+
+    def plan_certificates(self):
+        """Return the conditions of certificates.yml and the variables of the certificates role."""
+        tls, applies = self.tls, not self["ansible_check_mode"]
+        any_needs = applies and any(map(self._needs_certificate, self.play_hosts))
+        needs = applies and self.is_present and self._needs_certificate(self.host)
+        # Peers must accept an externally issued name before a node presents it.
+        has_new_names = any_needs and bool(self.check["names"])
+        return {
+            "needs_authority": any_needs and not tls["authority"],
+            "needs_trust": bool(tls["authority"]) and (not self.report["tls"]["trusts"] or has_new_names),
+            "needs_issued_key": needs and tls["issued"],
+            "needs_signature": needs and not tls["issued"],
+            "authority": {
+                "dir": self["citus_ca_dir"],
+                "passphrase": self["citus_ca_passphrase"],
+                "name": "CA of the Citus nodes",
+            },
+            "server": {
+                "key": tls["key"],
+                "names": tls["names"],
+                "owner": "postgres",
+                "common_name": COMMON_NAME,
+                "days": self["citus_certificate_days"],
+            },
+        }

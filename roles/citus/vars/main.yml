@@ -1,0 +1,26 @@
+---
+# Each lookup returns a part of the model in plugins/plugin_utils/citus/model.py, and is evaluated at each use.
+
+__citus_needs_run: "{{ lookup('cistern.core.spec', 'citus.needs_run') }}"
+__citus_node: "{{ lookup('cistern.core.spec', 'citus.node') }}"
+__citus_locks: "{{ lookup('cistern.core.spec', 'citus.locks') }}"
+__citus_topology: "{{ lookup('cistern.core.spec', 'citus.topology') }}"
+__citus_apt_query: "{{ lookup('cistern.core.spec', 'citus.apt_query') }}"
+__citus_packages: "{{ lookup('cistern.core.spec', 'citus.packages') }}"
+__citus_observation: "{{ lookup('cistern.core.spec', 'citus.observation') }}"
+__citus_changes: "{{ lookup('cistern.core.spec', 'citus.changes') }}"
+__citus_certificates: "{{ lookup('cistern.core.spec', 'citus.certificates') }}"
+__citus_server: "{{ lookup('cistern.core.spec', 'citus.server') }}"
+__citus_backup_units: "{{ lookup('cistern.core.spec', 'citus.backup_units') }}"
+__citus_backup_error: "{{ lookup('cistern.core.spec', 'citus.backup_error') }}"
+__citus_restore_errors: "{{ lookup('cistern.core.spec', 'citus.restore_errors') }}"
+__citus_restore: "{{ lookup('cistern.core.spec', 'citus.restore') }}"
+__citus_restore_status: "{{ lookup('cistern.core.spec', 'citus.restore_status') }}"
+__citus_rotation_error: "{{ lookup('cistern.core.spec', 'citus.rotation_error') }}"
+__citus_rotation_plan: "{{ lookup('cistern.core.spec', 'citus.rotation') }}"
+
+# Keeps DDL on the local node, and password hashes out of the server log regardless of citus_config.
+__citus_local_session:
+  PGOPTIONS: >-
+    -c citus.enable_ddl_propagation=off
+    -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=panic

@@ -1,0 +1,312 @@
+"""The Citus model: module arguments, rendered files and task conditions."""
+
+import json
+
+import local_role
+import pytest
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup_model, package_model, server_model
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.model import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+
+# The play also has the host `cache`, which is not a node.
+NODES = [
+    {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "coordinates": True},
+    {"host": "db2", "address": "10.0.0.2", "port": 6432, "state": "present", "coordinates": False},
+    {"host": "db3", "address": "10.0.0.3", "port": 5432, "state": "absent", "coordinates": False},
+]
+CHECK = {"nodes": NODES, "coordinator": NODES[0], "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}}
+HOSTS = ["db1", "db2", "db3", "cache"]
+BACKUP = {"repository": {"path": "/srv/backup"}, "password": "repository password", "verify": ""}
+ROLE = {"name": "chat_app", "next": "chat_app_b", "whole": False}
+
+
+def resolve(host="db1", registers=None, **play):
+    """Return a host's variables. `registers` is {host: {name: result}}, in addition to the results of the checks."""
+    checks = {"__citus_check": CHECK, "__citus_validated": {"lost": []}}
+    results = {name: {**checks, **(registers or {}).get(name, {})} for name in HOSTS}
+    play = {"citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
+    return local_role.resolve("citus", host, {name: {} for name in HOSTS}, {"citus": HOSTS[:3]}, results, **play)
+
+
+def derive(part, *args, **play):
+    return SPECS[part](resolve(*args, **play))
+
+
+def observed(is_due=False, why="", role=ROLE, **more):
+    node = {
+        "differs": False,
+        "tls": {"why": why, "trusts": True},
+        "facts": {"packages": {}, "files": {}},
+        "database": {"exists": True, "owner": "chat_app", "role": role, "extensions": {}},
+    }
+    return {"__citus_observed": {"node": {**node, **more}, "due": {"node": is_due}}}
+
+
+IN_SYNC = {host: observed() for host in HOSTS[:3]}
+
+
+def render(variables, files, suffix):
+    [file] = [file for file in files if file["path"].endswith(suffix)]
+    public = {name: variables[name] for name in variables if name.startswith(citus_node.PREFIXES)}
+    return local_role.render_file("citus", public, file)["content"]
+
+
+@pytest.mark.parametrize(
+    ("host", "parts"),
+    [
+        ("db1", {"node", "due", "cluster", "tables", "node_backup"}),
+        ("db2", {"node", "due", "node_backup"}),
+        ("db3", {"node", "due"}),
+        ("cache", set()),
+    ],
+)
+def test_observation_contains_only_the_parts_of_the_host(host, parts):
+    assert set(derive("observation", host, citus_backup=BACKUP, citus_tables={"t": {"type": "reference"}})) == parts
+
+
+def test_observation_is_empty_and_other_parts_fail_without_validation():
+    skipped = {"db1": {"__citus_check": {"skipped": True}}}
+    assert derive("observation", "db1", skipped) == {}
+    with pytest.raises(AnsibleError, match="ROLE_TASKS_SKIPPED"):
+        derive("server", "db1", skipped)
+
+
+def test_play_hosts_are_the_nodes_without_a_citus_group():
+    groups = local_role.resolve("citus", "db", {"db": {}})["groups"]
+    assert groups["citus"] == groups["citus_coordinator"] == ["db"]
+
+
+@pytest.mark.parametrize(
+    ("batch", "active", "is_refused"),
+    [
+        (HOSTS, HOSTS, False),
+        (["db1"], HOSTS, True),
+        (["db3", "cache"], HOSTS, True),
+        (["db1", "db2", "db3"], HOSTS, False),
+        (["cache"], HOSTS, False),
+        # --limit and failures remove a host from both lists.
+        (["db1"], ["db1"], False),
+    ],
+)
+def test_refuses_serial_that_splits_the_cluster(batch, active, is_refused):
+    errors = citus_inventory.check_batch(HOSTS[:3], {"ansible_play_batch": batch, "ansible_play_hosts": active})
+    assert [error.split()[0] for error in errors] == ["[PLAY_SERIAL_UNSUPPORTED]"] * is_refused
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({}, False),
+        ({"db2": observed(is_due=True)}, True),
+        ({"db2": {}}, True),
+        ({"db1": {**observed(), "__citus_validated": {"lost": ["db2"]}}}, True),
+    ],
+)
+def test_all_nodes_run_if_one_needs_changes(changes, expected):
+    assert derive("needs_run", "db1", IN_SYNC | changes) is expected
+    assert not derive("needs_run", "cache", IN_SYNC | changes)
+
+
+@pytest.mark.parametrize(("failed", "stops"), [("db2", True), ("cache", False)])
+def test_only_a_failed_node_stops_the_cluster(failed, stops):
+    active = [host for host in HOSTS if host != failed]
+    assert derive("needs_run", ansible_play_hosts=active) is not stops
+    assert derive("node", ansible_play_hosts=active)["has_failed_peer"] is stops
+
+
+@pytest.mark.parametrize(("policy", "restarts"), [("rolling", ["db2", "db1"]), ("never", [])])
+def test_restarts_the_coordinator_last(policy, restarts):
+    pending = {host: {**observed(), "__citus_configured": {"pending": ["port"]}} for host in ("db1", "db2")}
+    assert derive("changes", "db1", pending, citus_restart_policy=policy)["restarts"] == restarts
+
+
+def test_every_host_derives_the_same_locks():
+    assert derive("locks", "cache") == [{"name": "citus-cluster", "host": host} for host in HOSTS[:3]]
+
+
+def test_topology_has_the_free_space_of_observed_nodes():
+    registers = {"db1": observed(free_bytes=0), "db2": {"__citus_observed": {"unreachable": True}}}
+    topology = derive("topology", "db1", registers)
+    assert topology["free_bytes"] == {"10.0.0.1 5432": 0}
+    assert topology["coordinator"] == {"host": "db1", "address": "10.0.0.1", "port": 5432}
+    assert [node["state"] for node in topology["nodes"]] == ["present", "absent"]
+
+
+def test_signs_only_for_nodes_that_need_a_certificate():
+    signed = {"__certificates_signed": {"certificate": "PEM"}}
+    registers = {"db1": observed() | signed, "db2": observed(why="expires in 3 days") | signed}
+    plans = [derive("certificates", host, registers) for host in ("db1", "db2")]
+    assert [(plan["needs_authority"], plan["needs_signature"]) for plan in plans] == [(True, False), (True, True)]
+    assert [derive("server", host, registers)["tls"]["certificate_content"] for host in ("db1", "db2")] == ["", "PEM"]
+    assert not derive("certificates", "db2", registers, ansible_check_mode=True)["needs_authority"]
+
+
+def test_converts_strings_from_the_command_line():
+    variables = resolve(citus_package_hold="false", citus_port="6432", citus_backup=BACKUP)
+    request = SPECS["observation"](variables)
+    assert request["due"]["node"]["apt"]["hold"] is False
+    assert json.loads(render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"] == 6432
+
+
+def test_restore_blocks_clients_but_not_nodes():
+    variables = resolve(citus_clients=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}])
+    texts = {state: render(variables, [file], "") for state, file in SPECS["restore"](variables)["hba"].items()}
+    assert all("postgres,chat_app,chat_app_b,ops   10.0.0.3/32   cert" in text for text in texts.values())
+    for network in ("192.0.2.0/24", "198.51.100.0/24"):
+        assert network in texts["open"] and network not in texts["closed"]
+
+
+def test_restore_problems_name_their_host():
+    result = {"points": [], "away": "", "disk": {}, "backups": {}, "journal": {}}
+    registers = {
+        host: {"__citus_restore_observed": result, "__citus_restore_fetched": {"problem": problem}}
+        for host, problem in (("db1", ""), ("db2", "no room"))
+    }
+    assert derive("restore_status", "db1", registers, citus_restore_to="latest")["problems"] == ["db2: no room"]
+
+
+def test_reports_all_errors_of_a_restore_request():
+    errors = derive("restore_errors", ansible_play_hosts_all=["db1"], citus_restore_backup={"password": "x"})
+    codes = ["[RESTORE_TARGET_INVALID]", "[BACKUP_NOT_CONFIGURED]", "[RESTORE_LIMIT_NOT_ALLOWED]", "[VAR_MISSING]"]
+    assert [error.split()[0] for error in errors] == codes
+
+
+@pytest.mark.parametrize(
+    ("role", "code"),
+    [
+        (ROLE, ""),
+        ({}, "[CITUS_ROLE_MISSING]"),
+        ({**ROLE, "whole": True}, "[CITUS_PASSWORD_UNCHANGED]"),
+        ({**ROLE, "next": ""}, "[CITUS_ROTATION_IN_PROGRESS]"),
+    ],
+)
+def test_validates_a_rotation(role, code):
+    assert derive("rotation_error", "db1", dict.fromkeys(HOSTS, observed(role=role))).partition(" ")[0] == code
+
+
+@pytest.mark.parametrize(
+    ("host", "stanza"), [("db1", "db1"), ("db-1.prod.example.net", "db-1.prod.example.net"), ("db 1/ä", "db-1--")]
+)
+def test_stanza_is_the_sanitised_host_name(host, stanza):
+    assert backup_model.format_stanza(host) == stanza
+
+
+@pytest.mark.parametrize(
+    ("host", "backup", "timers"),
+    [
+        ("db1", BACKUP, ["full", "differential", "check", "point"]),
+        ("db2", BACKUP, ["full", "differential", "check"]),
+        ("db3", BACKUP, []),
+        ("db1", {}, []),
+    ],
+)
+def test_installs_and_checks_only_the_timers_that_run(host, backup, timers):
+    args = derive("backup_units", host, citus_backup=backup)
+    paths = [f"/etc/systemd/system/cistern-citus-backup-citus@{timer}.timer" for timer in timers]
+    assert [file["path"] for file in args["files"] if file["path"].endswith(".timer") and not file["absent"]] == paths
+    assert [unit["files"][0] for unit in args["units"][1:] if not unit["absent"]] == paths
+    assert [check["files"][0] for check in args["checks"]] == paths
+
+
+@pytest.mark.parametrize(
+    ("address", "network", "name"),
+    [
+        ("10.0.0.1", "10.0.0.1/32", "IP:10.0.0.1"),
+        ("2001:db8::1", "2001:db8::1/128", "IP:2001:db8::1"),
+        ("2001:DB8:0::1", "2001:db8::1/128", "IP:2001:db8::1"),
+        ("db.example.org", "db.example.org", "DNS:db.example.org"),
+        ("worker1", "worker1", "DNS:worker1"),
+    ],
+)
+def test_formats_addresses_for_hba_and_certificates(address, network, name):
+    assert server_model.format_network(address) == network
+    assert certificates.alternative_name(address) == name
+
+
+@pytest.mark.parametrize(
+    ("rule", "line"),
+    [
+        ({"user": "ops", "address": "10.0.0.0/8"}, "hostssl   all   ops   10.0.0.0/8   scram-sha-256"),
+        # in the order of the columns, however it is written
+        (
+            {"options": "map=ops", "method": "cert", "address": "10.0.0.0/8", "user": "ops,dba", "database": "chat"},
+            "hostssl   chat   ops,dba   10.0.0.0/8   cert   map=ops",
+        ),
+        ({"type": "local", "user": "ops", "method": "peer"}, "local   all   ops   peer"),
+        ({"type": "host", "user": "all", "address": "all", "method": "reject"}, "host   all   all   all   reject"),
+        ({"user": "ops", "address": None, "options": ""}, "hostssl   all   ops   scram-sha-256"),
+    ],
+)
+def test_formats_hba_rules(rule, line):
+    assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
+
+
+def test_application_rule_covers_both_roles():
+    rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
+    line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
+    assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
+
+
+PACKAGE = "postgresql-15-citus-13.2"
+
+
+@pytest.mark.parametrize(
+    ("installed", "version", "other"),
+    [
+        ({}, "13.2", ""),
+        ({PACKAGE: "13.2.1.citus-1"}, "13.2", ""),
+        ({PACKAGE: "13.2.1.citus-1"}, "13.2.1", ""),
+        ({PACKAGE: "13.2.10.citus-1"}, "13.2.1", f"{PACKAGE} 13.2.10.citus-1"),
+        ({PACKAGE: "13.2.1.citus-1"}, "13.2.2", f"{PACKAGE} 13.2.1.citus-1"),
+        ({"postgresql-15-citus-12.1": "12.1.12.citus-1"}, "13.2", "postgresql-15-citus-12.1 12.1.12.citus-1"),
+        ({"postgresql-15-citus": "14.4.0"}, "13.2", "postgresql-15-citus 14.4.0"),
+        # of another PostgreSQL, or no Citus
+        ({"postgresql-16-citus-12.1": "12.1.12.citus-1", "postgresql-15": "15.20"}, "13.2", ""),
+        ({"postgresql-15-citus-tools": "1.0"}, "13.2", ""),
+    ],
+)
+def test_finds_other_installed_version(installed, version, other):
+    packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
+    values = {"citus_version": version, "postgresql_version": "15"}
+    node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
+    assert node.other_version(packages, citus_schema.options()) == other
+
+
+def test_repository_key_is_url_or_controller_file(tmp_path):
+    (tmp_path / "key.asc").write_text("KEY", encoding="utf-8")
+    for address in ("https://example.org/key", "http://example.org/key"):
+        assert package_model.attach_key({"key": address, "uri": "u"}) == {
+            "key": address,
+            "uri": "u",
+            "key_url": address,
+        }
+    assert package_model.attach_key({"key": str(tmp_path / "key.asc")})["key_content"] == "KEY\n"
+
+
+def test_upgrades_omit_unchanged_packages():
+    installed = {name: {"version": "13.2.1.citus-1"} for name in ("one", "two")}
+    offered = ["one=13.2.2.citus-1", "two=13.2.1.citus-1", "three=15.20-0+deb12u1"]
+    found = package_model.find_upgrades(offered, installed)
+    assert found == {
+        "one": {"has": "13.2.1.citus-1", "gets": "13.2.2.citus-1"},
+        "three": {"has": "", "gets": "15.20-0+deb12u1"},
+    }
+    assert package_model.find_downgrades(found) == []
+
+
+@pytest.mark.parametrize(
+    ("has", "gets", "down"),
+    [
+        ("13.2.1.citus-1", "13.2.2.citus-1", False),
+        ("13.2.9.citus-1", "13.2.10.citus-1", False),
+        ("13.2.10.citus-1", "13.2.9.citus-1", True),
+        ("17.11-1.pgdg24.04+1", "17.10-1.pgdg24.04+1", True),
+        ("2:17.11-1", "2:17.11-2", False),
+    ],
+)
+def test_detects_downgrades(has, gets, down):
+    assert bool(package_model.find_downgrades({"package": {"has": has, "gets": gets}})) is down
