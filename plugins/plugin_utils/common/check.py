@@ -22,6 +22,7 @@ class InventoryCheck(ActionBase):
                 ]
             )
         errors, warnings, found = self.validate()
+        errors = [*self.inventory.find_shared_problems(), *errors]
         return failed(errors) if errors else {"changed": False, "warnings": warnings, **(found() if found else {})}
 
     def validate(self):

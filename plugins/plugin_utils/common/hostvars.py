@@ -5,20 +5,27 @@ Validation and the roles' models both read variables through this module, so the
 
 import functools
 from collections.abc import Mapping
+from pathlib import Path
 
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling import misread
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import usable
+from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
 GROUPS = ("redis", "redis_sentinel", "redis_drill", "citus", "citus_coordinator", "app", "monitoring")
 # The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
 ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "app_example": "app"}
+OPT_INS = ("cistern_firewall", "cistern_monitoring")
+# The variables that apply to all roles.
+SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables")
 
 
 def _trust(value):
@@ -34,7 +41,16 @@ DEFAULTS = {name: _trust(value) for name, value in role_files.all_defaults().ite
 def resolve(templar, task_vars, role=""):
     """Return the HostVariables of the current host. `role` is the role whose configuration is read."""
     source = ansible_compat.TaskVariableSource(templar, task_vars)
+    if role == "firewall":
+        role = _find_calling_role(task_vars) or role
     return Inventory(source, role)[task_vars["inventory_hostname"]]
+
+
+def _find_calling_role(task_vars):
+    """Return the role that includes the firewall. Its hosts need rules even if they are in no inventory group."""
+    paths = [task_vars.get("role_path"), *task_vars.get("ansible_parent_role_paths", [])]
+    ours = [path.name for path in map(Path, filter(None, paths)) if path.resolve().parent == role_files.ROLES]
+    return next((name for name in ours if name in ROLE_GROUPS), None)
 
 
 class Inventory(Mapping):
@@ -70,7 +86,7 @@ class Inventory(Mapping):
 
     @functools.cached_property
     def groups(self):
-        """{key of cistern_groups: hosts}, for every key, and "all".
+        """{key of cistern_groups: hosts}, for every key, and "all". "monitoring" is empty without cistern_monitoring.
 
         Raises:
             AnsibleError: cistern_groups has an unknown key or names a group that does not exist.
@@ -88,7 +104,15 @@ class Inventory(Mapping):
             groups[own] = [name for name in groups[own] if name in self.targets or "redis_password" in self[name]]
         if len(groups["citus"]) == 1 and not groups["citus_coordinator"]:
             groups["citus_coordinator"] = groups["citus"]
+        if not self[current["inventory_hostname"]].get_opt_in("cistern_monitoring"):
+            groups["monitoring"] = []
         return groups
+
+    @functools.cached_property
+    def servers(self):
+        """The hosts that have ports to protect and to monitor, as dictionary keys."""
+        keys = ("redis", "redis_sentinel", "citus", "monitoring")
+        return dict.fromkeys(name for key in keys for name in self.groups[key])
 
     def get_result(self, name, register):
         """Return a host's registered result, or {}. This is much cheaper than reading the host's variables."""
@@ -104,11 +128,18 @@ class Inventory(Mapping):
 
         `origins` is {variable: "file:line"}, and {(layer, key): "file:line"} for the settings in `layers`. `broken` is
         {variable: error} for values that cannot be evaluated, that YAML has misread, or that have the wrong type.
-        Values of the wrong type are omitted from `values`.
+        Values of the wrong type are omitted from `values`. Variables that `role` lacks are never evaluated: they are
+        None in `values` if validation must reject their names, and omitted otherwise.
         """
-        host, values, origins, broken = self[name], {}, {}, {}
+        host, options = self[name], role_files.options(role)
+        values: dict = {}
+        origins, broken = {}, {}
         for variable, raw in host.select_defined(prefixes).items():
             origins[variable] = ansible_compat.origin(raw)
+            if variable not in options:
+                if host.describe_unknown(variable, options):
+                    values[variable] = None
+                continue
             try:
                 values[variable] = host[variable]
             except AnsibleError as error:
@@ -120,8 +151,25 @@ class Inventory(Mapping):
                 origins.update({(variable, key): ansible_compat.origin(value, key) for key, value in raw.items()})
         if "redis_deployment".startswith(prefixes) and name in self.groups["redis"]:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
-        values, wrong_types = usable(values, role_files.options(role))
+        values, wrong_types = usable(values, options)
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
+
+    def find_shared_problems(self):
+        """Return the errors in the cistern_* variables of the hosts that have been read so far."""
+        errors = []
+        for host in self._hosts.values():
+            for variable, raw in host.select_defined(("cistern_",)).items():
+                problem = None
+                if variable not in SHARED_VARIABLES:
+                    problem = host.describe_unknown(variable, SHARED_VARIABLES)
+                elif variable in OPT_INS and host[variable] is not None and host.get_opt_in(variable) is None:
+                    problem = f"[VAR_WRONG_TYPE] must be true or false, not {host[variable]!r}"
+                elif variable == "cistern_ignore_variables" and not isinstance(host[variable] or [], (list, str)):
+                    problem = "[VAR_WRONG_TYPE] must be a list of variable names"
+                if problem:
+                    origin = ansible_compat.origin(raw)
+                    errors.append(with_context(f"{variable} ({origin})" if origin else variable, problem))
+        return list(dict.fromkeys(errors))
 
     def _collect(self, name):
         of_task = self.source.get_task_variables(name)
@@ -179,6 +227,21 @@ class HostVariables(Mapping):
             for variable, raw in self._raw.items()
             if variable.startswith(prefixes) and (not _is_default(variable, raw) or variable in self._of_inventory)
         }
+
+    def get_opt_in(self, variable):
+        """Return True or False, or None if the variable is not set to a boolean."""
+        try:
+            return boolean(self.get(variable))
+        except TypeError:
+            return None
+
+    def describe_unknown(self, variable, known):
+        """Return the error for a variable that is not in `known`, or None if it is to be ignored."""
+        problem = describe_unknown(variable, tuple(known))
+        ignored = self.get("cistern_ignore_variables") if problem else None
+        if isinstance(ignored, str):  # From -e or an INI inventory.
+            ignored = ignored.replace(",", " ").split()
+        return None if isinstance(ignored, list) and variable in ignored else problem
 
     @functools.cached_property
     def _of_inventory(self):

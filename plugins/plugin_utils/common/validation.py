@@ -11,6 +11,7 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import describe_unknown
 
 SHORTEST_PASSWORD = 16
 # The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.
@@ -19,7 +20,6 @@ PUBLISHED_PASSWORDS = ("replace-this-example", "development-password-only")
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
 # -e NAME=VALUE and an inventory in INI make texts of all that they do not know; a number or a boolean is told from one.
 OF_A_TEXT = """, which is a text; write it in YAML, or with -e as JSON: -e '{"name": ...}'"""
-REPLACED_VARIABLES = {"redis_failover_force": "-e cistern_confirm=<lost primary>"}
 
 
 def label_of(host, key, name=None):
@@ -36,14 +36,12 @@ def integer(value, default):
 
 
 def problems(host, options, home):
-    """Yield a sentence for each variable that is unknown, missing or of the wrong type; `home` is where to write it."""
+    """Yield an error for each variable that is misspelled, missing or of the wrong type. `home` is where to set it."""
     for name, why in host.broken.items():
         yield with_context(label_of(host, name), why)
     for name in host.values:
-        if name in REPLACED_VARIABLES:
-            yield f"[VAR_REPLACED] {label_of(host, name)}: no longer exists; use {REPLACED_VARIABLES[name]}"
-        elif name not in options:
-            yield f"[VAR_UNKNOWN] {label_of(host, name)}: there is no such variable{did_you_mean(name, options)}"
+        if name not in options and (problem := describe_unknown(name, tuple(options))):
+            yield with_context(label_of(host, name), problem)
     for name, option in options.items():
         if name in host.values and name not in host.broken:
             problem = wrong(host.values[name], option, _is_secret(name))

@@ -1,0 +1,85 @@
+"""Distinguish mistakes in variable names from the variables of other roles, which share prefixes such as redis_."""
+
+import functools
+
+REPLACED_VARIABLES = {"redis_failover_force": "-e cistern_confirm=<lost primary>"}
+# Close to one of our names, but widely used for something else.
+UNRELATED_VARIABLES = ("redis_user", "redis_node")
+
+_DIRECTIVES = (
+    *("appendfilename", "appendfsync", "appendonly", "auto-aof-rewrite-min-size", "auto-aof-rewrite-percentage"),
+    *("databases", "dbfilename", "hz", "loglevel", "lua-time-limit", "maxclients", "maxmemory", "maxmemory-policy"),
+    *("maxmemory-samples", "no-appendfsync-on-rewrite", "notify-keyspace-events", "protected-mode", "rdbchecksum"),
+    *("rdbcompression", "repl-backlog-size", "save", "slowlog-log-slower-than", "slowlog-max-len"),
+    *("stop-writes-on-bgsave-error", "syslog-enabled", "syslog-facility", "syslog-ident", "tcp-backlog"),
+    *("tcp-keepalive", "timeout", "unixsocket"),
+)
+# Variables of geerlingguy.redis and DavidWittman.redis that configure the server: the directive in redis_config.
+FOREIGN_DIRECTIVES = {
+    **{f"redis_{name.replace('-', '_')}": name for name in _DIRECTIVES},
+    **{
+        f"redis_client_output_buffer_limit_{kind}": "client-output-buffer-limit"
+        for kind in ("normal", "slave", "pubsub")
+    },
+    "redis_db_filename": "dbfilename",
+    "redis_disabled_commands": "rename-command",
+    "redis_includes": "include",
+    "redis_min_slaves_max_lag": "min-replicas-max-lag",
+    "redis_min_slaves_to_write": "min-replicas-to-write",
+    "redis_rename_commands": "rename-command",
+    "redis_slave_priority": "replica-priority",
+    "redis_slave_read_only": "replica-read-only",
+    "redis_socket_path": "unixsocket",
+    "redis_socket_perm": "unixsocketperm",
+}
+FOREIGN_VARIABLES = {
+    **{name: f"{directive} in redis_config" for name, directive in FOREIGN_DIRECTIVES.items()},
+    "redis_bind_interface": "redis_bind",
+    "redis_config_additional": "redis_config",
+    "redis_dbdir": "redis_data_dir",
+    "redis_dir": "redis_data_dir",
+    "redis_extra_config": "redis_config",
+    "redis_logfile": "redis_log_file",
+    "redis_requirepass": "redis_password",
+    "redis_sentinel": "redis_mode: sentinel",
+    "redis_sentinel_logfile": "redis_sentinel_log_file",
+    "redis_sentinel_monitors": "redis_sentinel_master_name, redis_sentinel_quorum and redis_sentinel_config",
+    "redis_slaveof": "redis_mode: replication and redis_initial_primary",
+}
+
+
+@functools.cache
+def describe_unknown(name, known):
+    """Return the error for a variable that is not in the tuple `known`, or None if it belongs to another role."""
+    if name in REPLACED_VARIABLES:
+        return f"[VAR_REPLACED] no longer exists; use {REPLACED_VARIABLES[name]}"
+    remedy = "If another role uses it, add it to cistern_ignore_variables"
+    if name in FOREIGN_VARIABLES:
+        return f"[VAR_OF_OTHER_ROLE] has no effect in Cistern; use {FOREIGN_VARIABLES[name]}. {remedy}"
+    meant = [each for each in known if name not in UNRELATED_VARIABLES and _is_typo(name, each)]
+    if meant:
+        nearest = min(meant, key=lambda each: _count_edits(name, each))
+        return f"[VAR_UNKNOWN] there is no such variable; did you mean {nearest}? {remedy}"
+    return None
+
+
+def _is_typo(name, known):
+    """Allow one edit, or two in long words. Shared words do not count: redis_sentinel_host is not ..._port."""
+    if abs(len(name) - len(known)) > 2:
+        return False
+    differing = "_".join(word for word in known.split("_") if word not in name.split("_"))
+    return _count_edits(name.lower(), known) <= (2 if len(differing) >= 8 else 1)
+
+
+def _count_edits(first, second):
+    """Return the number of insertions, deletions, substitutions and transpositions between two strings."""
+    rows = [list(range(len(second) + 1))]
+    for i, left in enumerate(first, 1):
+        row = [i]
+        for j, right in enumerate(second, 1):
+            cost = min(rows[-1][j] + 1, row[-1] + 1, rows[-1][j - 1] + (left != right))
+            if i > 1 and j > 1 and (left, first[i - 2]) == (second[j - 2], right):
+                cost = min(cost, rows[-2][j - 2] + 1)
+            row.append(cost)
+        rows.append(row)
+    return rows[-1][-1]
