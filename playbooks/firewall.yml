@@ -4,8 +4,8 @@
 #
 #   ansible-playbook -i inventories/<environment> playbooks/firewall.yml
 #
-# site.yml, redis.yml, citus.yml and monitoring.yml run it first where `firewall_enabled` is written, so that a host that joins is let in.
-# By itself it also takes the rules away where that is not written any more.
+# site.yml, redis.yml, citus.yml and monitoring.yml run it first where `cistern_firewall` is written, so that a host that joins is let in.
+# `cistern_firewall: false` removes the rules.
 # Variables: docs/reference/firewall.md. Page: docs/firewall.md. Tags: firewall. The checks run with every tag.
 
 - name: Firewall

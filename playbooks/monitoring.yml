@@ -1,37 +1,21 @@
 ---
-# What watches, on the hosts of the group `monitoring`, and the exporters of what is watched, on every machine of the inventory.
+# Installs Prometheus and Alertmanager on the group `monitoring`, and exporters on every Redis, Sentinel and Citus machine.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/monitoring.yml
 #
-# A second run changes nothing. Redis and Citus come first: they have the users that the exporters log in as.
+# Requires `cistern_monitoring: true`. Run redis.yml and citus.yml first: they create the exporters' users.
 # Variables: docs/reference/monitoring.md. Page: docs/monitoring.md. Tags: monitoring. The checks run with every tag.
 
-# mistakes end the run before the rules of a firewall are loaded; which machines have one is known only when a play has run
-- name: Monitoring, the inventory
-  hosts: "{{ 'monitoring' if hostvars is undefined and 'monitoring' in groups else 'all:!all' }}"
-  gather_facts: false
-  tasks:
-    - name: Validate the inventory of monitoring
-      ansible.builtin.import_role: {name: monitoring, tasks_from: validate, rolespec_validate: false}
-      tags: [always]
-
-- name: Firewall
-  ansible.builtin.import_playbook: firewall.yml
-  vars: {__firewall_of: [redis, redis_sentinel, citus, monitoring]}
-  tags: [monitoring]
-
 - name: Monitoring
-  # an inventory without the group is not watched, and nothing is to be done
-  hosts: >-
-    {{ hostvars | default({}) | cistern.core.site_due(['redis', 'redis_sentinel', 'citus', 'monitoring'] | select('in', groups)
-       | join(':') if 'monitoring' in groups else 'all:!all', groups) }}
+  # The role contacts only the hosts of these groups, whose names are configurable.
+  hosts: all
   become: true
   gather_facts: false
   tasks:
-    - name: Converge every machine
+    - name: Apply the monitoring role
       ansible.builtin.import_role:
         name: monitoring
-        # the role's own check says the same and more, of all hosts at once
+        # The role validates the variables of all hosts itself.
         rolespec_validate: false
 
 - name: Health

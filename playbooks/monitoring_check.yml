@@ -6,10 +6,7 @@
 # For the CI of an inventory. Variables: docs/reference/monitoring.md. Tags: monitoring.
 
 - name: Monitoring, the inventory alone
-  # an inventory without the group is not watched
-  hosts: >-
-    {{ ['redis', 'redis_sentinel', 'citus', 'monitoring'] | select('in', groups) | join(':')
-       if 'monitoring' in groups else 'all:!all' }}
+  hosts: all
   gather_facts: false
   tasks:
     - name: Validate the inventory

@@ -4,11 +4,11 @@
 #
 #   ansible-playbook -i inventories/<environment> playbooks/monitoring_remove.yml -e monitoring_remove=<host or all>
 #
-# Afterwards take the host, or the group `monitoring`, out of the inventory: a run of monitoring.yml would set it up again.
+# Requires `cistern_monitoring: true`. Afterwards set it to false or remove the host from the inventory, or the next run reinstalls it.
 # Page: docs/monitoring.md. Tags: monitoring. The checks run with every tag.
 
 - name: Monitoring, a removal
-  hosts: "{{ ['redis', 'redis_sentinel', 'citus', 'monitoring'] | select('in', groups) | join(':') or 'all:!all' }}"
+  hosts: all
   become: true
   gather_facts: false
   tasks:

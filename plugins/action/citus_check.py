@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
+from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 
 HOST_CA = "/etc/ssl/cistern-citus/ca.crt"
 
@@ -48,6 +49,7 @@ class ActionModule(InventoryCheck):
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
             more, risks = host_checks.of_citus(claims, observed, nodes)
             more += [text for node in nodes for text in self._wrong(node)]
+            more += opt_in.find_refusals(self.inventory, self.vars["ansible_play_hosts_all"], [self._register()])
             whys = {name: self._certificate_due(name) for name in claims}
             more += certificates.moved_in_part("citus_ca_dir", [*whys.values()], sorted(self.left_out() & {*claims}))
             no_ca, new_ca = certificates.check_presence(nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA)

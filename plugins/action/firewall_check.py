@@ -6,6 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
 from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors as firewall_doors
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import model  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
@@ -20,7 +21,9 @@ BESIDE = {
 
 
 class ActionModule(InventoryCheck):
-    """Returns the doors of each machine, whatever hosts this run is limited to."""
+    """Returns the protected ports of each server's machine, regardless of --limit."""
+
+    ROLE = "firewall"
 
     def validate(self):
         self._groups = {name: self.vars["groups"].get(name, []) for name in ("redis", "citus", "app", "monitoring")}
@@ -36,12 +39,15 @@ class ActionModule(InventoryCheck):
         watched = self._watched(names, claims)
         hosts = [self._host(name, instances.get(name), deployments, claims, watched) for name in names]
         options = role_files.options("firewall")
-        playing = self.vars["ansible_play_hosts"]
-        return (
-            firewall_doors.check(hosts, options),
-            [],
-            lambda: {"machines": firewall_doors.doors(hosts, options, playing)},
-        )
+        # Application hosts are only clients: the role does not contact them.
+        servers = self.inventory.servers
+        playing = servers.keys() & self.vars["ansible_play_hosts"]
+
+        def found():
+            machines = firewall_doors.doors(hosts, options, playing)
+            return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
+
+        return firewall_doors.check(hosts, options), [], found
 
     def _watched(self, names, claims):
         """Return {host: {address, ports}} of what answers those who watch; nothing where nobody does."""
@@ -84,6 +90,7 @@ class ActionModule(InventoryCheck):
             ports=ports,
             callers=self._callers(name, deployments),
             networks=networks,
+            is_enabled=bool(self.inventory[name].get_opt_in("cistern_firewall")),
             **self.inventory.read(name, "firewall", ("firewall_",), ()),
         )
 

@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
@@ -28,7 +29,11 @@ class ActionModule(InventoryCheck):
     holes of Redis.
     """
 
+    ROLE = "monitoring"
+
     def validate(self):
+        if errors := self._check_opt_in():
+            return errors, [], None
         groups = self.vars["groups"]
         instances = {name: self._instance(name) for name in groups.get("redis", [])}
         instances = {name: each for name, each in instances.items() if each.values.get("redis_deployment")}
@@ -40,14 +45,13 @@ class ActionModule(InventoryCheck):
             name: self._sentinel(known[name], levels[each["deployments"][0]])
             for name, each in redis_deployments.sentinels(deployments).items()
         }
-        names = [name for group in ("redis", "redis_sentinel", "citus", "monitoring") for name in groups.get(group, [])]
+        names = self.inventory.servers
         hosts = [
             self._host(name, instances, sentinels, levels)._replace(shown=redis_certificates.shown(name, deployments))
-            for name in dict.fromkeys(names)
+            for name in names
         ]
         options = role_files.options("monitoring")
-        thresholds = role_files.derived("monitoring")["__monitoring_thresholds_baseline"]
-        errors = monitoring_inventory.check(hosts, options, thresholds)
+        errors = monitoring_inventory.check(hosts, options, THRESHOLDS)
         warnings = monitoring_inventory.notes(hosts, self.vars["ansible_play_hosts_all"])
         return (
             errors,
@@ -65,6 +69,20 @@ class ActionModule(InventoryCheck):
                 "backs_up_citus": any(host.node and host.node["backup"] for host in hosts),
             },
         )
+
+    def _check_opt_in(self):
+        names = dict.fromkeys([self.vars.name, *self.inventory.servers])
+        if missing := [name for name in names if not self.inventory[name].get_opt_in("cistern_monitoring")]:
+            return [
+                "[MONITORING_NOT_ENABLED] cistern_monitoring: must be true for Cistern to manage Prometheus and the "
+                f"exporters. Set it for all hosts, in group_vars/all [{', '.join(missing)}]"
+            ]
+        if not self.inventory.groups["monitoring"] and not boolean(self._task.args.get("removing", False)):
+            return [
+                "[INVENTORY_GROUP_MISSING] cistern_monitoring: is true, but the group monitoring has no hosts. Add the "
+                "host that will run Prometheus, or name its group in cistern_groups"
+            ]
+        return []
 
     def _open_buses(self, names, deployments):
         """Return the hosts on machines where others than the nodes of a cluster reach its bus."""

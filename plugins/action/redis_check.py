@@ -6,6 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
+from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
@@ -75,6 +76,7 @@ class ActionModule(InventoryCheck):
             more, risks = host_checks.of_redis(claims, observed, *reached)
             errors, warnings = [*errors, *more], [*warnings, *risks]
             self._clusters, wrong, risks = redis_clusters.differing(staying["deployments"], self._observed())
+            errors += opt_in.find_refusals(self.inventory, playing, [self._register()])
             errors += stopped_members.find_refusals(staying["deployments"], self._observed())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
             in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())

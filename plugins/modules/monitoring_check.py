@@ -7,9 +7,11 @@ short_description: Validate what the inventory declares of monitoring
 description:
   - Runs on the controller, before a host is contacted. All errors are reported at once.
   - Looks at all hosts of the groups C(redis), C(redis_sentinel), C(citus) and C(monitoring).
+  - Fails unless C(cistern_monitoring) is true for all of them.
 author: Cistern (@cistern)
 version_added: 0.1.0
-options: {}
+options:
+  removing: {description: Whether to accept an empty group C(monitoring)., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: Validate the inventory of monitoring

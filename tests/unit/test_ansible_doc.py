@@ -34,7 +34,7 @@ ON_THE_CONTROLLER = [
     name for name in ACTIONS if "AnsibleModule(" not in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")
 ]
 # What they return depends on files of the controller.
-READ_FILES = {"issued_certificate", "text_of", "trusted_authorities", "monitoring_own_files", "program_files"}
+READ_FILES = {"issued_certificate", "text_of", "trusted_authorities", "program_files"}
 
 
 @cache

@@ -9,9 +9,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host import changelog
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as host_claims
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
+# Every monitored machine has the node exporter.
+EXPORTERS = "/etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf"
 # Files that stand for programs of the toolkit: those of caches, what families are filled from, those of backups.
 PROGRAMS = (
     FIREWALL,
+    EXPORTERS,
     *("/etc/systemd/system/cistern-cache-*", "/etc/cistern/cache-*", "/var/lib/cistern/cache-warm-data/*/*.jsonl"),
     *(
         "/etc/systemd/system/cistern-redis-backup-*",

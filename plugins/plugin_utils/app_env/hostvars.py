@@ -3,8 +3,8 @@
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import origin
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from jinja2 import TemplateError, Undefined
 
 # What a variable raises that refers to nothing.

@@ -3,7 +3,6 @@
 import ipaddress
 import typing
 
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
@@ -32,6 +31,7 @@ class Host(typing.NamedTuple):
     values: dict
     origins: dict
     broken: dict
+    is_enabled: bool
 
     def get(self, variable, options):
         value = self.values.get(variable)
@@ -63,16 +63,16 @@ def check(hosts, options):
         f"[VAR_OUT_OF_RANGE] {port['variable']}: is {port['port']} for {host.name}, and ports end at {HIGHEST}; write "
         "one that is free"
         for host in hosts
-        for port in _guarded(host, options)
+        for port in _guarded(host)
         if port["port"] > HIGHEST and not port.get("spare")
     ]
-    if any(_guarded(host, options) for host in hosts):
+    if any(_guarded(host) for host in hosts):
         found += _written_in_two_ways(machines)
     found += [
         f"[FIREWALL_PEER_ADDRESS_MISSING] firewall_addresses: {caller[0].name} is at the name "
         f"{caller[0].addresses[0]}, and rules go by addresses; write those from which it speaks to the others"
         for host in hosts
-        for port in _guarded(host, options)
+        for port in _guarded(host)
         for caller in _callers(host, port, machines)
         if not caller.addresses(options)
     ]
@@ -87,7 +87,7 @@ def _no_networks(host, options):
                     f"[FIREWALL_INVALID_NETWORK] {label_of(host, variable)}: {each!r} is no network; write "
                     f"{_near(each)}"
                 )
-    for port in _guarded(host, options):
+    for port in _guarded(host):
         for each in host.networks.get(port["variable"], []):
             if _network(each) is None and each not in EVERYWHERE:
                 yield (
@@ -120,7 +120,7 @@ def doors(hosts, options, playing):
         taken = {port["port"] for host in members for port in host.ports if not port.get("spare")}
         behind: dict = {}
         for host in members:
-            for port in _guarded(host, options):
+            for port in _guarded(host):
                 if not port.get("spare") or (port["port"] not in taken and port["port"] <= HIGHEST):
                     behind.setdefault(port["port"], []).append((host, port))
         of_machine = [
@@ -139,9 +139,9 @@ def doors(hosts, options, playing):
     return found
 
 
-def _guarded(host, options):
-    """Return the ports of a host that have doors."""
-    return host.ports if boolean(host.get("firewall_enabled", options), strict=False) else []
+def _guarded(host):
+    """Return the protected ports of a host."""
+    return host.ports if host.is_enabled else []
 
 
 def _callers(host, port, machines):

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 DATA = pathlib.Path(__file__).parent / "data/advisories.yml"
 # A run restarts what still runs the old program, one instance after the other.
 UPGRADE = "apt-get install --only-upgrade {}"
-BUS = "keep others from the bus (firewall_enabled, redis_tls), and upgrade it when there is a newer one"
+BUS = "keep others from the bus (cistern_firewall, redis_tls), and upgrade it when there is a newer one"
 OFFER = "let apt see a newer one first (apt-get update, or another redis_package_source), or write redis_tls: off"
 # What only those can use who reach the bus of a cluster.
 PEER = "peer"

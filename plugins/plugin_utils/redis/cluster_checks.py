@@ -56,7 +56,7 @@ def problems(deployment, members, options):
             False,
             "[CLUSTER_BUS_UNPROTECTED] its bus has no password, "
             f"so whoever reaches port {' or '.join(ports)} of a node can join and take slots; "
-            "write firewall_enabled: true, or keep that to its nodes yourself: docs/firewall.md",
+            "write cistern_firewall: true, or keep that to its nodes yourself: docs/firewall.md",
         )
     machines = len({node["machine"] for node in nodes})
     if replicas == 0:

@@ -2,7 +2,6 @@
 
 import typing
 
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import default_ca_dir
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
@@ -22,8 +21,6 @@ def read(inventory, name, facts=None, observed=None):
     `observed` is what its machine has reported of the instance and its Sentinel, as the module observe does.
     """
     instance, sentinel = ((observed or {}).get(part) or {} for part in ("instance", "sentinel"))
-    # what is wrong with it is told by firewall_check
-    firewall = inventory.read(name, "firewall", ("firewall_enabled",), ())["values"]
     families = inventory.read(name, "cache", ("cache_families",), ())["values"]
     own = inventory.read(name, "redis", ("redis_",), LAYERS)
     inventory_dir = inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"]
@@ -39,7 +36,7 @@ def read(inventory, name, facts=None, observed=None):
         plain=instance.get("plain", []),
         sentinel=sentinel if "watches" in sentinel else {},
         cached=families.get("cache_families", {}) is not None,
-        guarded=boolean(firewall.get("firewall_enabled"), strict=False),
+        guarded=bool(inventory[name].get_opt_in("cistern_firewall")),
         authority=str(own["values"].get("redis_ca_dir") or default),
         shows=None if "demands" not in instance else instance["demands"] or not instance["client_certificate"],
         demands=instance.get("demands", False),

@@ -8,12 +8,11 @@ argument_specs:
         ports and other tables are left alone.
       - The exporters let in the group C(monitoring) alone by their units too, whatever is written here.
     options:
-      firewall_enabled:
+      cistern_firewall:
         description:
-          - Whether the ports of this inventory host are guarded. A machine with several hosts has one table, of those that are.
-          - Without it, what was made before is taken away.
+          - V(true) protects the ports of this inventory host. The inventory hosts of one machine share one table.
+          - V(false) removes the rules. If it is not set, nothing is installed, and a run refuses to change a machine that has rules.
         type: bool
-        default: false
       firewall_allow:
         description:
           - Addresses and networks that reach these ports besides, such as V(198.51.100.0/24). The machine that Ansible runs on

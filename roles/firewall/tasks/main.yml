@@ -1,10 +1,69 @@
 ---
-# The ports of what runs on a machine, for exactly their peers. What a name means is in vars/main.yml.
+# Other roles must use include_role: reset_connection does not support the `when` that import_role passes on.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Let exactly the peers in
-  ansible.builtin.import_tasks: apply.yml
+- name: Apply the firewall rules
+  # The play must not continue while a server is unprotected or blocks a new peer.
+  any_errors_fatal: true
   tags: [firewall]
+  block:
+    - name: Skip hosts that neither need nor have rules
+      ansible.builtin.meta: end_role
+      when: not __firewall_state.is_needed
+
+    - name: Look for an installed firewall and exporters
+      cistern.core.observe:
+      register: __firewall_observed
+      check_mode: false
+      when: __firewall_state.needs_inspection
+
+    - name: Require an opt-in variable for each installed feature
+      ansible.builtin.fail:
+        msg: "{{ __firewall_refusal }}"
+      when: __firewall_refusal != ''
+
+    - name: Record the hosts that run the role
+      ansible.builtin.set_fact:
+        __firewall_ticket: "{{ __firewall_election.ticket }}"
+
+    - name: Continue with one host per machine
+      ansible.builtin.meta: end_role
+      when: not __firewall_state.is_needed or not __firewall_election.is_winner
+
+    # The machine reverts new rules after a minute unless they are confirmed over a new connection.
+    - name: Load the rules
+      cistern.core.systemd_units:
+        service: "{{ __firewall_units }}"
+      register: __firewall_applied
+
+    - name: Skip machines that have no rules to confirm
+      ansible.builtin.meta: end_role
+      when: __firewall_applied.missing == [] and (__firewall_applied.steps == [] or not __firewall_state.has_rules)
+
+    - name: Install nftables without starting its service
+      ansible.builtin.apt:
+        name: nftables
+        update_cache: true
+        # Reuse recent package lists if they contain the package.
+        cache_valid_time: "{{ 3600 if __firewall_applied.unseen == '' else 0 }}"
+        lock_timeout: 600
+        install_recommends: false
+        # nftables.service would flush the existing rules.
+        policy_rc_d: 101
+      when: __firewall_applied.missing != [] and (not ansible_check_mode or __firewall_applied.unseen == '')
+
+    - name: Load the rules after installing nftables
+      cistern.core.systemd_units:
+        service: "{{ __firewall_units }}"
+        waits: false
+      when: __firewall_applied.missing != []
+
+    - name: Reconnect
+      ansible.builtin.meta: reset_connection
+
+    - name: Confirm the rules
+      ansible.builtin.command: python3 {{ __firewall_state.program }} confirm
+      changed_when: false

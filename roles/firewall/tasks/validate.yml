@@ -1,7 +1,5 @@
 ---
-# Wrong input ends here: all errors at once, before a machine is touched.
-
-- name: Validate | Validate the inventory of the firewall
+- name: Validate the firewall variables
   cistern.core.firewall_check:
   register: __firewall_check
   run_once: true

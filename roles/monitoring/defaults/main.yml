@@ -12,7 +12,7 @@ monitoring_sentinels: true
 monitoring_bind: 127.0.0.1
 monitoring_prometheus_port: 9090
 monitoring_alertmanager_port: 9093
-monitoring_environment: "{{ inventory_dir | basename }}"
+monitoring_environment: "{{ inventory_dir | default(playbook_dir, true) | basename }}"
 monitoring_scrape_interval: 15s
 monitoring_retention: 30d
 monitoring_retention_size: ''

@@ -8,6 +8,12 @@ argument_specs:
         what runs there. All of them come from the distribution.
       - What is watched is what the inventory has. Several hosts in the group watch all of it, each for itself.
     options:
+      cistern_monitoring:
+        description:
+          - V(true) enables monitoring. Set it for all hosts, because the Redis and Citus roles create the exporters' users.
+          - With V(false), the group C(monitoring) is ignored and those users are deleted. If it is not set, the group is
+            ignored too, and a run refuses to change a machine that has Cistern's exporters.
+        type: bool
       monitoring_address:
         description:
           - Address at which Prometheus reaches the exporters of the machine, and on which they listen. An address, not a name.
@@ -63,7 +69,7 @@ argument_specs:
         type: str
         default: ''
       monitoring_thresholds:
-        description: What is alarming, by name. Laid over the baseline in C(roles/monitoring/vars/main/baseline.yml).
+        description: Alert thresholds by name. They override C(plugins/plugin_utils/monitoring/data/thresholds.yml).
         type: dict
         default: {}
       monitoring_rules:

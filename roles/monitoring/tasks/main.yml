@@ -1,10 +1,67 @@
 ---
-# What is watched and what watches it: checked, installed, configured, proven. What a name means is in vars/main/.
-
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Install and configure what the machine runs, and prove that it runs
-  ansible.builtin.import_tasks: configure.yml
+# site.yml, which registers __observed, has already applied the firewall.
+- name: Protect the exporters' ports
+  when: __observed is not defined
+  tags: [monitoring, firewall]
+  block:
+    - name: Determine whether Cistern manages the firewall
+      ansible.builtin.set_fact:
+        __monitoring_has_firewall: "{{ lookup('cistern.core.spec', 'firewall.is_enabled') }}"
+      run_once: true
+
+    - name: Apply the firewall role
+      ansible.builtin.include_role:
+        name: cistern.core.firewall
+        rolespec_validate: false
+        apply:
+          tags: [monitoring]
+      when: __monitoring_has_firewall
+
+- name: Install and configure monitoring
   tags: [monitoring]
+  block:
+    - name: Continue with one host per machine
+      ansible.builtin.meta: end_role
+      when: not __monitoring_state.is_owner
+
+    - name: Configure the services
+      cistern.core.systemd_units:
+        service: "{{ __monitoring_units | combine(__monitoring_prerequisites) }}"
+      register: __monitoring_configured
+
+    - name: Report conflicts with other programs
+      ansible.builtin.fail:
+        msg: "{{ __monitoring_conflicts }}"
+      when: __monitoring_conflicts != ''
+      run_once: true
+
+    - name: Skip machines that have all packages
+      ansible.builtin.meta: end_role
+      when: __monitoring_configured.missing == []
+
+    - name: Install the packages without starting their services
+      ansible.builtin.apt:
+        name: "{{ __monitoring_prerequisites.packages }}"
+        update_cache: true
+        # Reuse recent package lists if they contain the packages.
+        cache_valid_time: "{{ 3600 if __monitoring_configured.unseen == '' else 0 }}"
+        lock_timeout: 600
+        install_recommends: false
+        # The packaged configuration listens on every address.
+        policy_rc_d: 101
+      when: not ansible_check_mode or __monitoring_configured.unseen == ''
+
+    - name: Warn that package versions are unknown in check mode
+      ansible.builtin.debug:
+        msg: >-
+          [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of
+          {{ __monitoring_prerequisites.packages | join(', ') }} are not known yet: {{ __monitoring_configured.unseen }}
+      when: ansible_check_mode and __monitoring_configured.unseen != ''
+
+    - name: Configure the services after installing the packages
+      cistern.core.systemd_units:
+        service: "{{ __monitoring_units }}"

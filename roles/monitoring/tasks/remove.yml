@@ -1,29 +1,30 @@
 ---
-# What the role has made run on a machine is stopped and its files are taken away. Measurements and packages stay.
+# Stops the role's services and removes their files. Packages and collected metrics remain.
 
-- name: Remove | Validate the inventory
-  ansible.builtin.import_tasks: validate.yml
+- name: Validate the monitoring variables
+  cistern.core.monitoring_check:
+    removing: true
+  register: __monitoring_check
+  run_once: true
+  check_mode: false
   tags: [always]
 
-- name: Remove | Validate what is named
+- name: Validate the removal target
   ansible.builtin.assert:
-    that: monitoring_remove | default('') == 'all' or monitoring_remove | default('') in ansible_play_hosts_all
+    that: monitoring_remove | default('') in ['all'] + ansible_play_hosts_all | intersect(__monitoring_check.machines | list)
     fail_msg: >-
-      [MONITORING_REMOVE_TARGET_INVALID] monitoring_remove is {{ monitoring_remove | default('not written') }}.
-      Write -e monitoring_remove=<host of the inventory>, or all for every one. No host was touched.
+      [MONITORING_REMOVE_TARGET_INVALID] monitoring_remove is {{ monitoring_remove | default('not set') }}.
+      Pass -e monitoring_remove=<monitored host>, or all. No host was touched.
     quiet: true
   run_once: true
   tags: [always]
 
-- name: Remove | Stop what runs and take its files away
+- name: Stop the services and remove their files
   cistern.core.systemd_units:
+    service: "{{ __monitoring_removal }}"
     files: []
-    units: "{{ __monitoring_part.units }}"
-    sweep: "{{ __monitoring_part.files }}"
-    where: "{{ __monitoring_part.files | last }}"
-  loop: "{{ __monitoring_parts }}"
+  loop: "{{ lookup('cistern.core.spec', 'monitoring.removals') }}"
   loop_control:
-    loop_var: __monitoring_part
-    label: "{{ __monitoring_part.units | map(attribute='name') | join(', ') }}"
-  when: inventory_hostname == monitoring_remove or monitoring_remove == 'all' and __monitoring_machine.is_owner
+    loop_var: __monitoring_removal
+    label: "{{ __monitoring_removal.units | map(attribute='name') | join(', ') }}"
   tags: [monitoring]

@@ -1,7 +1,5 @@
 ---
-# Wrong input ends here: all errors at once, before a machine is touched.
-
-- name: Validate | Validate the inventory of monitoring
+- name: Validate the monitoring variables
   cistern.core.monitoring_check:
   register: __monitoring_check
   run_once: true

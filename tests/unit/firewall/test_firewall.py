@@ -20,7 +20,8 @@ def host(name, address, *ports, callers=(), networks=None, machine=None, **value
         ports=list(ports),
         callers={port["variable"]: list(callers) for port in ports},
         networks=networks or {},
-        values={"firewall_enabled": True, **values},
+        is_enabled=values.pop("cistern_firewall", True),
+        values=values,
         origins={},
         broken={},
     )
@@ -49,7 +50,7 @@ def test_peers_come_in_and_whom_the_inventory_allows():
 def test_a_machine_has_the_doors_of_its_guarded_hosts():
     hosts = [
         host("a", "192.0.2.1", REDIS),
-        host("b", "192.0.2.1", {**REDIS, "port": 6380}, firewall_enabled=False),
+        host("b", "192.0.2.1", {**REDIS, "port": 6380}, cistern_firewall=False),
         host("c", "192.0.2.1", CITUS, networks={"citus_port": ["198.51.100.0/24"]}),
     ]
     assert let_in(hosts) == let_in(hosts, "b") == {6379: {}, 5432: {"ip": ["198.51.100.0/24"]}}

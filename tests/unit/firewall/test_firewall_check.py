@@ -40,7 +40,8 @@ def doors(tmp_path_factory):
         "monitoring": {"hosts": hosts(WATCH)},
         "app": {"hosts": hosts(APP)},
     }
-    common = {"firewall_enabled": True, "redis_password": "of the test", "citus_password": "of the test"}
+    common = {"cistern_firewall": True, "redis_password": "of the test", "citus_password": "of the test"}
+    common["cistern_monitoring"] = True
     (folder / "hosts.json").write_text(json.dumps({"all": {"vars": common, "children": children}}), encoding="utf-8")
     tasks = [
         {"cistern.core.firewall_check": {}, "register": "checked"},

@@ -9,6 +9,7 @@ import queries
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics as citus_metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics as redis_metrics
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import THRESHOLDS
 from grafana_foundation_sdk.cog import plugins
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models.dashboard import Dashboard
@@ -90,9 +91,7 @@ def test_missing_thresholds_are_noticed_by_their_number():
 
 
 def test_thresholds_of_the_tests_are_the_defaults_of_the_role():
-    derived = (ROOT / "roles/monitoring/vars/main/baseline.yml").read_text(encoding="utf-8")
-    said = yaml.safe_load(derived)["__monitoring_thresholds_baseline"]
-    assert {name: float(value) for name, value in said.items()} == recorded_thresholds()
+    assert {name: float(value) for name, value in THRESHOLDS.items()} == recorded_thresholds()
 
 
 # -- what rules look at

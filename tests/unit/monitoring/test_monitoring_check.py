@@ -25,9 +25,10 @@ def inventory():
         said = {"redis_deployment": name, "redis_tls": declared}
         if found:
             sentinel = {"tls": found in ("linked", "required"), "watches": [name]}
-            said["__redis_observed"] = {"instance": {"tls": found}, "sentinel": sentinel}
+            said["reported"] = {"instance": {"tls": found}, "sentinel": sentinel}
         children[name] = {"vars": said, "hosts": hosts}
     common = {"ansible_connection": "local", "redis_mode": "sentinel", "redis_password": "a-password-of-the-test"}
+    common["cistern_monitoring"] = True
     watching = {"hosts": {"watch": {"ansible_host": "10.0.9.1"}}}
     return {"all": {"vars": common, "children": {"redis": {"children": children}, "monitoring": watching}}}
 
@@ -35,6 +36,12 @@ def inventory():
 def test_exporters_ask_where_servers_listen_after_this_run(tmp_path):
     (tmp_path / "hosts.json").write_text(json.dumps(inventory()), encoding="utf-8")
     tasks = [
+        {
+            "ansible.builtin.set_fact": {"__redis_observed": "{{ hostvars[item].reported | default({}) }}"},
+            "loop": "{{ groups.redis }}",
+            "delegate_to": "{{ item }}",
+            "delegate_facts": True,
+        },
         {"cistern.core.monitoring_check": {}, "register": "checked"},
         {"ansible.builtin.copy": {"content": "{{ checked.targets | to_json }}", "dest": f"{tmp_path}/targets"}},
     ]

@@ -4,7 +4,6 @@ Each file of cases/monitoring/inventory is one case: `all` are variables of ever
 usual four; `errors` are the expected codes and values, in order.
 """
 
-import json
 import subprocess
 import sys
 from pathlib import Path
@@ -12,15 +11,10 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.cistern.core.plugins.filter.monitoring import (
-    monitoring_own_files,
-    monitoring_refused,
-    monitoring_shipped,
-    monitoring_targets,
-)
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, reachable
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import THRESHOLDS
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected
@@ -28,7 +22,6 @@ from messages import Message, expected
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
 OPTIONS = role_files.options("monitoring")
-THRESHOLDS = role_files.derived("monitoring")["__monitoring_thresholds_baseline"]
 REDIS = {"deployment": "cache", "uri": "redis://127.0.0.1:6379", "max_clients": 10000, "snapshots": 1}
 USUAL = {
     "redis1": {"fallback": "10.0.0.1", "instance": REDIS, "sentinel": "redis://127.0.0.1:26379"},
@@ -138,12 +131,6 @@ def test_where_a_server_is_asked(listens, asked):
     assert reachable(listens) == asked
 
 
-def test_files_of_lists():
-    assert [file["path"] for file in monitoring_targets({"b": [], "a": []}, "/t")] == ["/t/a.json", "/t/b.json"]
-    [file] = monitoring_shipped(["/x/rules/own.yml"], "/r")
-    assert (file["source"], file["path"], file["mode"]) == ("/x/rules/own.yml", "/r/own.yml", "0644")
-
-
 def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path):
     vault = VaultLib([("default", VaultSecret(b"of the vault"))])
     sealed = vault.encrypt("of the mail server").decode().strip().replace("\n", "\n      ")
@@ -155,7 +142,8 @@ def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path)
   vars:
     sealed: !vault |
       {sealed}
-    __monitoring_alertmanager: {{receivers: [{{name: ops, email_configs: [{{auth_password: "{{{{ sealed }}}}"}}]}}]}}
+    monitoring_receivers: [{{name: ops, email_configs: [{{auth_password: "{{{{ sealed }}}}"}}]}}]
+    monitoring_route: {{}}
   tasks:
     - ansible.builtin.template: {{src: {template}, dest: {tmp_path}/alertmanager.yml, mode: "0600"}}
 """)
@@ -171,26 +159,6 @@ def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path)
     subprocess.run(command, cwd=ROOT, check=True, capture_output=True)
     [receiver] = yaml.safe_load((tmp_path / "alertmanager.yml").read_text())["receivers"]
     assert receiver["email_configs"] == [{"auth_password": "of the mail server"}]
-
-
-@pytest.mark.parametrize("errors", [["a"], ["a", "b"]])
-def test_conflicts_are_counted_and_listed(errors):
-    summary, *lines = monitoring_refused(errors).splitlines()
-    assert summary == Message("INVENTORY_INVALID", len(errors)) and lines == [f"- {each}" for each in errors]
-
-
-def test_a_file_of_targets_is_what_prometheus_reads():
-    entries = [{"targets": ["10.0.0.1:9100"], "labels": {"instance": "redis1"}}]
-    [file] = monitoring_targets({"node": entries}, "/t")
-    assert json.loads(file.pop("content")) == entries
-    assert file == {"path": "/t/node.json", "owner": "root", "group": "root", "mode": "0644"}
-
-
-def test_files_of_the_role_are_shipped():
-    found = monitoring_own_files("rules/*.yml", "/r")
-    names = sorted(path.name for path in (ROOT / "roles/monitoring/files/rules").glob("*.yml"))
-    assert names and [file["path"] for file in found] == [f"/r/{name}" for name in names]
-    assert all(Path(file["source"]).is_file() and file["mode"] == "0644" for file in found)
 
 
 def test_a_sentinel_has_the_deployment_of_the_redis_beside_it():

@@ -1,4 +1,4 @@
-"""monitoring_remove.yml validates its target before it contacts a host."""
+"""The monitoring playbooks validate the opt-in and the removal target before they contact a host."""
 
 import subprocess
 import sys
@@ -13,9 +13,19 @@ ROOT = Path(__file__).resolve().parents[3]
 @pytest.mark.parametrize("target", ["", "redis9", "watch"], ids=["empty", "unknown", "prefix"])
 def test_rejects_target_that_is_not_a_host(tmp_path, target):
     inventory = tmp_path / "hosts.yml"
-    inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1}}}\n")
+    inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1, cistern_monitoring: true}}}\n")
     command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/monitoring_remove.yml", "-i", inventory]
     run = subprocess.run([*command, "-e", f"monitoring_remove={target}"], cwd=ROOT, capture_output=True, text=True)
     error = Message("MONITORING_REMOVE_TARGET_INVALID", "monitoring_remove", *target.split())
     assert run.returncode == 2 and error in messages_in(run.stdout + run.stderr)
     assert "changed=0" in run.stdout and "unreachable=0" in run.stdout
+
+
+@pytest.mark.parametrize("playbook", ["monitoring", "monitoring_check", "monitoring_remove"])
+def test_playbooks_require_the_opt_in(tmp_path, playbook):
+    inventory = tmp_path / "hosts.yml"
+    inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1}}}\n")
+    command = [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}.yml", "-i", inventory]
+    run = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    error = Message("MONITORING_NOT_ENABLED", "cistern_monitoring", "watch1")
+    assert run.returncode == 2 and error in messages_in(run.stdout + run.stderr)

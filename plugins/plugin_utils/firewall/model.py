@@ -1,0 +1,97 @@
+"""The desired state of the nftables rules on one machine."""
+
+import hashlib
+import json
+
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import FIREWALL as UNIT_FILE
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
+
+PROGRAM = "/usr/local/lib/cistern/firewall.py"
+RULES = "/etc/cistern/firewall.nft"
+CONFIRMED_RULES = "/var/lib/cistern/firewall.nft"
+# Any of these registers may contain the facts of the machine.
+OBSERVATIONS = ("__firewall_observed", "__observed", "__redis_observed", "__citus_observed")
+
+
+class Firewall(Model):
+    def __init__(self, variables):
+        super().__init__(variables)
+        self.machines = self.require_result("__firewall_check")["machines"]
+        # One entry per protected port of the machine.
+        self.doors = self.machines.get(self.host, {}).get("doors", [])
+
+    def state(self):
+        """Return the values for the conditions of tasks. Reads no variables of other hosts."""
+        programs = opt_in.find_programs(self.inventory, self.host, OBSERVATIONS)
+        is_undecided = any(self.variables.get_opt_in(name) is None for name in opt_in.FEATURES)
+        has_work = bool(self.doors) or programs is None or UNIT_FILE in programs
+        return {
+            "is_needed": self.host in self.machines and has_work,
+            "needs_inspection": programs is None and is_undecided,
+            "has_rules": bool(self.doors),
+            "program": PROGRAM,
+        }
+
+    def refusal(self):
+        """Return the error message for installed features whose opt-in variable is not set, or ""."""
+        return "\n".join(opt_in.find_refusals(self.inventory, [self.host], OBSERVATIONS))
+
+    def election(self):
+        """Return {ticket, is_winner}, to select one host per machine among the hosts that run the role.
+
+        Each such host stores its ticket in the fact __firewall_ticket. The check's `is_owner` cannot decide this,
+        because that host may be in the play without including the role.
+        """
+        ticket = hashlib.sha256(json.dumps([self.inventory.machine(self.host), self.doors]).encode()).hexdigest()
+        holders = (name for name in self.machines if self.get_result("__firewall_ticket", name) == ticket)
+        return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
+
+    def units(self):
+        """Return the options of systemd_units. It changes nothing while nftables is missing (`waits`)."""
+        unit = {
+            "name": "cistern-firewall.service",
+            # Never restart the unit: all ports would be open between its stop and its start.
+            "files": [],
+            "reloads": [RULES, PROGRAM, UNIT_FILE],
+            "intact": ["python3", PROGRAM, "intact"],
+            "absent": not self.doors,
+        }
+        if not self.doors:
+            files = [managed_file(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
+            return {"files": files, "units": [unit], "checks": [], "packages": [], "waits": True}
+        files = [
+            *(managed_file(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
+            *(managed_file(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
+            managed_file(RULES, template=f"{RULES[1:]}.j2", vars={"doors": self.doors}),
+        ]
+        # Checks the syntax of the new rules, and that they admit the connected clients.
+        command = ["python3", "{root}" + PROGRAM, "check", self["firewall_strangers"], "{root}" + RULES]
+        checks = [{"command": command, "files": [RULES, PROGRAM]}]
+        return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "waits": True}
+
+
+def _observation(variables):
+    """Return a request for cistern.core.observe. It is empty if the firewall was not validated."""
+    machine = Model(variables).get_result("__firewall_check").get("machines", {}).get(variables.name)
+    if machine and not machine["doors"]:
+        return {"due": {"firewall_left": {}}}
+    if machine and machine["is_owner"]:
+        return {"firewall": Firewall(variables).units(), "due": {"firewall": {}}}
+    return {}
+
+
+def _is_enabled(variables):
+    """Whether any server sets cistern_firewall, to true or false. This may resolve all of them, so use run_once."""
+    inventory = variables.inventory
+    return any(inventory[name].get_opt_in("cistern_firewall") is not None for name in inventory.servers)
+
+
+SPECS = {
+    "is_enabled": _is_enabled,
+    "state": lambda variables: Firewall(variables).state(),
+    "refusal": lambda variables: Firewall(variables).refusal(),
+    "election": lambda variables: Firewall(variables).election(),
+    "units": lambda variables: Firewall(variables).units(),
+    "observation": _observation,
+}

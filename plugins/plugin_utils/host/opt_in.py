@@ -1,0 +1,44 @@
+"""Refuse to treat an installed firewall or installed exporters as unwanted because a variable is missing."""
+
+from ansible_collections.cistern.core.plugins.module_utils.host import facts
+
+# Opt-in variable: the file that shows that the feature is installed.
+FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPORTERS}
+
+
+def find_programs(inventory, host, registers):
+    """Return facts.programs from the first of a host's registers that contains it, or None."""
+    for register in registers:
+        result = inventory.get_result(host, register)
+        found = result.get("facts") or (result.get("node") or {}).get("facts") or {}
+        if "programs" in found:
+            return found["programs"]
+    return None
+
+
+def find_refusals(inventory, hosts, registers):
+    """Return an error for each feature that is installed on one of `hosts` while its variable is not set."""
+    programs = {host: find_programs(inventory, host, registers) or [] for host in hosts}
+    firewall, exporters = (
+        [host for host in hosts if path in programs[host] and inventory[host].get_opt_in(variable) is None]
+        for variable, path in FEATURES.items()
+    )
+    if firewall:
+        # The inventory hosts of a machine share one table, and only some of them may want rules.
+        decided = (name for name in inventory.servers if inventory[name].get_opt_in("cistern_firewall") is not None)
+        machines = set(map(inventory.machine, decided))
+        firewall = [host for host in firewall if inventory.machine(host) not in machines]
+    errors = []
+    if firewall:
+        errors.append(
+            "[FIREWALL_OPT_IN_MISSING] cistern_firewall: is not set, but Cistern's firewall is installed. Set it to "
+            "true to keep the rules, or to false to remove them and open the ports. It replaces firewall_enabled "
+            f"[{', '.join(firewall)}]"
+        )
+    if exporters:
+        errors.append(
+            "[MONITORING_OPT_IN_MISSING] cistern_monitoring: is not set, but Cistern's exporters are installed. In "
+            "group_vars/all, set it to true to keep them, or to false to stop managing them and delete their Redis "
+            f"and PostgreSQL users [{', '.join(exporters)}]"
+        )
+    return errors

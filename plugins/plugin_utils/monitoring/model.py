@@ -1,0 +1,233 @@
+"""The desired state of the exporters, Prometheus and Alertmanager on one machine."""
+
+import json
+from pathlib import Path
+
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
+
+THRESHOLDS = role_files.load(Path(__file__).with_name("data") / "thresholds.yml")
+
+NODE_EXPORTER = "prometheus-node-exporter.service"
+REDIS_EXPORTER = "prometheus-redis-exporter.service"
+POSTGRES_EXPORTER = "prometheus-postgres-exporter.service"
+PROMETHEUS = "prometheus.service"
+ALERTMANAGER = "prometheus-alertmanager.service"
+
+UNITS = "/etc/systemd/system"
+LIBRARY = "/usr/local/lib/cistern"
+RULES = "/etc/prometheus/rules"
+TARGETS = "/etc/prometheus/targets"
+DASHBOARDS = "/usr/local/share/cistern/dashboards"
+ADVISORIES = f"{LIBRARY}/monitoring/redis-advisories.json"
+CERTIFICATES = f"{UNITS}/cistern-certificates"
+SYSUSERS = "/etc/sysusers.d/cistern-exporter.conf"
+REDIS_PASSWORD = "/etc/cistern/cistern-exporter.password"
+REDIS_WRAPPER = f"{LIBRARY}/redis-exporter-passwords"
+CITUS_QUERIES = "/etc/cistern/postgres-exporter-citus.yml"
+PROMETHEUS_CONFIG = "/etc/prometheus/prometheus.yml"
+ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
+# Files that match these patterns and are no longer declared are removed.
+SWEEP = [f"{RULES}/*.yml", f"{RULES}/own/*", f"{TARGETS}/*.json", f"{DASHBOARDS}/*.json"]
+CHECKS = [
+    {
+        "command": ["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG],
+        "files": [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"],
+    },
+    {"command": ["amtool", "check-config", "{root}" + ALERTMANAGER_CONFIG], "files": [ALERTMANAGER_CONFIG]},
+]
+
+
+def _drop_in(unit):
+    return f"{UNITS}/{unit}.d/cistern.conf"
+
+
+def _template(path, values=None, **options):
+    """The role's templates/ and files/ mirror the host's file system."""
+    return managed_file(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
+
+
+def _static(path, mode="0644"):
+    return managed_file(path, mode, source=path[1:])
+
+
+def _copies(sources, directory):
+    return [managed_file(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
+
+
+def _bracket(address):
+    return f"[{address}]" if ":" in address else address
+
+
+def _removal(units, *paths):
+    """Remove `paths` in order. The last one proves that the role installed the units, also after an interruption."""
+    return {"units": [{"name": name, "absent": True} for name in units], "sweep": list(paths), "where": paths[-1]}
+
+
+REMOVALS = [
+    _removal([REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _drop_in(REDIS_EXPORTER)),
+    _removal([POSTGRES_EXPORTER], CITUS_QUERIES, _drop_in(POSTGRES_EXPORTER)),
+    _removal(
+        ["cistern-certificates.timer"],
+        *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
+        *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
+    ),
+    _removal(
+        [PROMETHEUS, ALERTMANAGER],
+        *(*SWEEP, ALERTMANAGER_CONFIG, PROMETHEUS_CONFIG, _drop_in(ALERTMANAGER), _drop_in(PROMETHEUS)),
+    ),
+    _removal([NODE_EXPORTER], SYSUSERS, _drop_in(NODE_EXPORTER)),
+]
+
+
+class Monitoring(Model):
+    """One inventory host, the owner, acts for its machine. Each component method returns (files, units)."""
+
+    def __init__(self, variables):
+        super().__init__(variables)
+        self.check = self.require_result("__monitoring_check")
+        # Empty on a host of the play that is in none of the monitored groups.
+        self.machine = self.check["machines"].get(self.host, {})
+        self.has_redis, self.has_postgresql = bool(self.machine.get("redis")), bool(self.machine.get("postgresql"))
+
+    def state(self):
+        """Return the values for the conditions of tasks."""
+        return {"is_owner": self.machine.get("is_owner", False)}
+
+    def prerequisites(self):
+        """Return the options that make systemd_units wait for missing packages and refuse conflicts."""
+        packages = {
+            "prometheus-node-exporter": True,
+            "prometheus-redis-exporter": self.has_redis,
+            "prometheus-postgres-exporter": self.has_postgresql,
+            **dict.fromkeys(("prometheus", "prometheus-alertmanager"), self.machine["watches"]),
+        }
+        claims = self.check["claims"][self.host]
+        # In check mode, the Redis role has not created the exporter's password file.
+        if self["ansible_check_mode"] or not self.has_redis:
+            claims = {**claims, "needs": []}
+        return {"packages": [name for name, wanted in packages.items() if wanted], "waits": True, "claims": claims}
+
+    def units(self):
+        """Return the options of systemd_units."""
+        has_server, has_prometheus = self.has_redis or self.has_postgresql, self.machine["watches"]
+        components = (
+            (self._node_exporter, True),
+            (self._certificate_metrics, has_server),
+            (self._redis_exporter, self.has_redis),
+            (self._postgres_exporter, self.has_postgresql),
+            (self._prometheus, has_prometheus),
+        )
+        present = [component() for component, wanted in components if wanted]
+        return {
+            "files": [file for files, _units in present for file in files],
+            "users": ["cistern-exporter"] if has_server else [],
+            "units": [unit for _files, units in present for unit in units],
+            "sweep": SWEEP if has_prometheus else [],
+            "checks": CHECKS,
+            **({"mark": _drop_in(PROMETHEUS)} if has_prometheus else {}),
+        }
+
+    def conflicts(self):
+        """Return one error message for the conflicts on all machines of the play, or ""."""
+        results = self.collect_results("__monitoring_configured").values()
+        errors = [text for result in results for text in result.get("refused", [])]
+        summary = (
+            f"[INVENTORY_INVALID] The inventory has {len(errors)} error{'s' if len(errors) > 1 else ''}. "
+            "The affected machines were not changed, and no packages were installed."
+        )
+        return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
+
+    def removals(self):
+        """Return options of systemd_units for each component that monitoring_remove removes through this host."""
+        target = self["monitoring_remove"]
+        return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
+
+    def _exporter(self, unit, kind, other_files=(), other_addresses=()):
+        """Return an exporter's drop-in and unit. Changes to the drop-in and to `other_files` restart it."""
+        allowed = ["localhost", self.machine["address"], *self.check["prometheus_addresses"], *other_addresses]
+        drop_in = _template(_drop_in(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))})
+        ready = f"http://{self.machine['listen'][kind]}/metrics"
+        return drop_in, {"name": unit, "files": [*other_files, drop_in["path"]], "ready": ready}
+
+    def _node_exporter(self):
+        drop_in, unit = self._exporter(NODE_EXPORTER, "node")
+        return [drop_in], [unit]
+
+    def _certificate_metrics(self):
+        values = {"has_redis": self.has_redis, "advisories_path": ADVISORIES}
+        files = [
+            _static(SYSUSERS),
+            _template("/etc/tmpfiles.d/cistern-report.conf"),
+            managed_file(LIBRARY, "0755"),
+            _static(f"{LIBRARY}/certificates", "0755"),
+            _template(f"{CERTIFICATES}.service", values),
+            _template(f"{CERTIFICATES}.timer", values),
+        ]
+        # Restarting the timer reports new advisories immediately.
+        return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer", ADVISORIES]}]
+
+    def _redis_exporter(self):
+        drop_in, unit = self._exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
+        # The exporter reads its credentials only at startup.
+        unit["files"] += [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
+        known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
+        relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
+        advisories = managed_file(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
+        return [_static(REDIS_WRAPPER, "0755"), drop_in, *program_files(LIBRARY, "monitoring"), advisories], [unit]
+
+    def _postgres_exporter(self):
+        drop_in, unit = self._exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
+        return [managed_file("/etc/cistern", "0755"), _static(CITUS_QUERIES), drop_in], [unit]
+
+    def _prometheus(self):
+        bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"
+        local = _bracket({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
+        targets, deployments = self.check["targets"], self.check["deployments"]
+        declared = {key: self.check[key] for key in ("deployments", "instances", "families", "backs_up_citus")}
+        thresholds = {**THRESHOLDS, **self["monitoring_thresholds"]}
+        files = [
+            *(managed_file(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
+            _template(PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}),
+            _template(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
+            _template(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
+            *(_template(_drop_in(unit), {"listen_address": _bracket(bind)}) for unit in (PROMETHEUS, ALERTMANAGER)),
+            *(
+                managed_file(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
+                for job in sorted(targets)
+            ),
+            *_copies(shipped.glob("rules/*.yml"), RULES),
+            *_copies(self["monitoring_rules"], f"{RULES}/own"),
+            *_copies(shipped.glob("dashboards/*.json"), DASHBOARDS),
+        ]
+        # Prometheus rereads target files without a reload.
+        rules = [file["path"] for file in files if file["path"].startswith(f"{RULES}/")]
+        services = (
+            (ALERTMANAGER, [ALERTMANAGER_CONFIG], self["monitoring_alertmanager_port"]),
+            (PROMETHEUS, [PROMETHEUS_CONFIG, RULES, f"{RULES}/own", *rules], self["monitoring_prometheus_port"]),
+        )
+        return files, [
+            {"name": unit, "files": [_drop_in(unit)], "reloads": reloads, "ready": f"http://{local}:{port}/-/ready"}
+            for unit, reloads, port in services
+        ]
+
+
+def _observation(variables):
+    """Return a request for cistern.core.observe. It is empty if monitoring was not validated."""
+    if not Model(variables).get_result("__monitoring_check").get("machines"):
+        return {}
+    model = Monitoring(variables)
+    if not model.state()["is_owner"]:
+        return {}
+    return {"exporters": {**model.units(), **model.prerequisites()}, "due": {"exporters": {}}}
+
+
+SPECS = {
+    "is_enabled": lambda variables: bool(variables["groups"]["monitoring"]),
+    "state": lambda variables: Monitoring(variables).state(),
+    "prerequisites": lambda variables: Monitoring(variables).prerequisites(),
+    "units": lambda variables: Monitoring(variables).units(),
+    "conflicts": lambda variables: Monitoring(variables).conflicts(),
+    "removals": lambda variables: Monitoring(variables).removals(),
+    "observation": _observation,
+}

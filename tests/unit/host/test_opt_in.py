@@ -1,0 +1,45 @@
+"""Case B4: the firewall and monitoring need an opt-in, and a missing one never removes them."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import facts
+from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
+from local_role import resolve
+from messages import Message
+
+INSTALLED = {"facts": {"programs": [facts.FIREWALL, facts.EXPORTERS]}}
+FIREWALL = Message("FIREWALL_OPT_IN_MISSING", "cistern_firewall", "true", "false", "[a]")
+MONITORING = Message("MONITORING_OPT_IN_MISSING", "cistern_monitoring", "true", "false", "[a]")
+
+
+def find_refusals(result, variables, **others):
+    hosts = {"a": {"ansible_host": "192.0.2.1", **variables}, **others}
+    inventory = resolve("redis", "a", hosts, {"redis": list(hosts)}, {"a": {"observed": result}}).inventory
+    return opt_in.find_refusals(inventory, list(hosts), ["observed"])
+
+
+@pytest.mark.parametrize(("value", "members"), [(None, []), (False, []), ("false", []), (True, ["m"]), ("yes", ["m"])])
+def test_monitoring_group_needs_the_opt_in(value, members):
+    variables = resolve("redis", "a", {"a": {"cistern_monitoring": value}, "m": {}}, {"monitoring": ["m"]})
+    assert variables["groups"]["monitoring"] == members
+
+
+@pytest.mark.parametrize(
+    ("result", "variables", "errors"),
+    [
+        (INSTALLED, {}, [FIREWALL, MONITORING]),
+        ({"node": INSTALLED}, {}, [FIREWALL, MONITORING]),
+        (INSTALLED, {"firewall_enabled": True, "cistern_monitoring": True}, [FIREWALL]),
+        (INSTALLED, {"cistern_firewall": True}, [MONITORING]),
+        (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": "false"}, []),
+        ({"facts": {"programs": []}}, {}, []),
+        ({"unreachable": True}, {}, []),
+    ],
+)
+def test_refuses_installed_features_without_their_variable(result, variables, errors):
+    assert find_refusals(result, variables) == errors
+
+
+@pytest.mark.parametrize(("address", "errors"), [("192.0.2.1", []), ("192.0.2.2", [FIREWALL])])
+def test_one_host_decides_on_the_firewall_of_its_machine(address, errors):
+    other = {"ansible_host": address, "cistern_firewall": True}
+    assert find_refusals(INSTALLED, {"cistern_monitoring": False}, b=other) == errors

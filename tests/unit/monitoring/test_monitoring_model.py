@@ -1,0 +1,86 @@
+"""The files and units of a monitored machine."""
+
+import json
+
+import pytest
+import yaml
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import SPECS
+from local_role import render_file, resolve
+from messages import Message
+
+TARGETS = [{"targets": ["10.0.0.1:9100"], "labels": {"instance": "a"}}]
+MACHINE = {
+    "is_owner": True,
+    "address": "10.0.0.1",
+    "watches": True,
+    "shown": "",
+    "redis_hosts": [],
+    "redis": ["redis://127.0.0.1:6379"],
+    "postgresql": {"port": 5432, "database": "chat"},
+    "listen": {"node": "10.0.0.1:9100", "redis": "10.0.0.1:9121", "postgresql": "10.0.0.1:9187"},
+}
+CHECK = {
+    "machines": {"a": MACHINE, "b": {**MACHINE, "is_owner": False}},
+    "claims": {"a": {"needs": ["password"]}},
+    "targets": {"node": TARGETS},
+    "advisories": {"advisories": [{"needs": "peer"}, {"needs": "login"}]},
+    **{key: [] for key in ("prometheus_addresses", "deployments", "instances", "families", "open_buses")},
+    "backs_up_citus": False,
+}
+
+
+def on(host, results=None, **play):
+    hosts = {name: {"inventory_dir": "/srv/prod"} for name in ("a", "b", "app")}
+    registers = {name: {"__monitoring_check": CHECK, **(results or {})} for name in hosts}
+    return resolve("monitoring", host, hosts, {}, registers, **play)
+
+
+@pytest.fixture(scope="module")
+def contents(tmp_path_factory):
+    rule = tmp_path_factory.mktemp("rules") / "mine.yml"
+    rule.write_text("groups: []\n")
+    variables = on("a", monitoring_rules=[str(rule)], monitoring_bind="::")
+    files = [render_file("monitoring", variables, file) for file in SPECS["units"](variables)["files"]]
+    return {file["path"]: file.get("content") for file in files}
+
+
+def test_writes_targets_and_rules(contents):
+    assert json.loads(contents["/etc/prometheus/targets/node.json"]) == TARGETS
+    assert contents["/etc/prometheus/rules/own/mine.yml"] == "groups: []\n"
+    shipped = {f"/etc/prometheus/rules/{path.name}" for path in role_files.ROLES.glob("monitoring/files/rules/*")}
+    assert shipped and shipped <= contents.keys()
+
+
+def test_reaches_a_wildcard_address_through_loopback(contents):
+    assert "[::1]:9093" in contents["/etc/prometheus/prometheus.yml"]
+
+
+def test_routes_alerts_to_nobody_by_default(contents):
+    assert yaml.safe_load(contents["/etc/prometheus/alertmanager.yml"])["route"]["receiver"] == "nobody"
+
+
+def test_omits_advisories_that_need_an_open_cluster_bus(contents):
+    advisories = json.loads(contents["/usr/local/lib/cistern/monitoring/redis-advisories.json"])
+    assert advisories == {"advisories": [{"needs": "login"}]}
+
+
+def test_check_mode_does_not_need_the_password_file():
+    found = [SPECS["prerequisites"](on("a", ansible_check_mode=mode))["claims"]["needs"] for mode in (False, True)]
+    assert found == [["password"], []]
+
+
+def test_observes_each_machine_once():
+    assert [bool(SPECS["observation"](on(host))) for host in ("a", "b", "app")] == [True, False, False]
+    assert SPECS["observation"](on("a", {"__monitoring_check": {"skipped": True}})) == {}
+
+
+@pytest.mark.parametrize(("target", "hosts"), [("all", ["a"]), ("b", ["b"])])
+def test_removes_through_one_host(target, hosts):
+    assert [host for host in ("a", "b", "app") if SPECS["removals"](on(host, monitoring_remove=target))] == hosts
+
+
+def test_counts_and_lists_conflicts():
+    assert SPECS["conflicts"](on("a")) == ""
+    summary, *lines = SPECS["conflicts"](on("a", {"__monitoring_configured": {"refused": ["x"]}})).splitlines()
+    assert summary == Message("INVENTORY_INVALID", 3) and lines == ["- x"] * 3
