@@ -250,7 +250,7 @@ class Closed(CisternSentinel):
     def settings(self, maxmemory):
         doors = {"redis_tls": "required", "redis_default_user": False, "redis_ca_dir": str(STATE / "redis-ca")}
         # this machine asks the servers for their values
-        doors |= {"firewall_enabled": True, "firewall_allow": [f"{SUBNET}.1"]}
+        doors |= {"cistern_firewall": True, "firewall_allow": [f"{SUBNET}.1"]}
         users = [{"name": "chat", "cache": True, "password": f"{PASSWORD}-of-chat"}]
         return {**super().settings(maxmemory), **doors, "redis_users": users}
 

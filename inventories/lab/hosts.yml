@@ -2,6 +2,7 @@
 # the first, a Citus of a coordinator and two workers, a machine that watches them, and one with the application.
 all:
   vars:
+    cistern_monitoring: true
     lab_network: lab
     lab_subnet: 10.213.1.0/24
   children:

@@ -3,6 +3,8 @@
 # port and a name of their own, and one Sentinel on each machine watches both. redis_address is where the others and the
 # application reach an instance.
 all:
+  vars:
+    cistern_monitoring: true
   children:
     redis:
       children:

@@ -1,6 +1,8 @@
 ---
 # The machines of the staging environment: shaped like production, smaller. One inventory host is one Redis instance.
 all:
+  vars:
+    cistern_monitoring: true
   children:
     redis:
       children:

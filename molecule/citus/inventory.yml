@@ -4,7 +4,7 @@ all:
     lab_network: citus
     lab_subnet: 10.213.7.0/24
     lab_suite: bookworm
-    firewall_enabled: true
+    cistern_firewall: true
   children:
     citus:
       vars:

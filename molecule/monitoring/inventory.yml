@@ -2,6 +2,7 @@
 # too, and serves the packages of Citus.
 all:
   vars:
+    cistern_monitoring: true
     lab_network: monitoring
     lab_subnet: 10.213.9.0/24
     lab_suite: bookworm

@@ -11,7 +11,7 @@ all:
     redis_default_user: false
     redis_users:
       - {name: app, rules: "~* &* +@all", password: "app {{ redis_password }}"}
-    firewall_enabled: true
+    cistern_firewall: true
     firewall_allow: [10.213.15.1]       # this machine, whose tests are clients
   children:
     redis:

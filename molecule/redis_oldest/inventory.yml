@@ -1,6 +1,7 @@
 # The oldest that the README names, and the newest: Redis 6.0, its exporters and systemd as Debian 11 has them, on Python 3.9, under Sentinel.
 all:
   vars:
+    cistern_monitoring: true
     lab_network: oldest
     lab_subnet: 10.213.12.0/24
     # no blank and no quote, which Sentinel cannot keep; all else may be in it

@@ -13,7 +13,7 @@ all:
     redis_ca_dir: "{{ __lab_state }}/pki/{{ lab_network }}"
     redis_default_user: false
     redis_users: [{name: chat, cache: true, password: 'throw-away#3 of "the" chat'}]
-    firewall_enabled: true
+    cistern_firewall: true
     firewall_allow: [10.213.5.1]        # this machine, whose tests are clients
   children:
     redis:

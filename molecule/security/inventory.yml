@@ -10,7 +10,7 @@ all:
     redis_ca_passphrase: throw-away of the CA
     redis_certificate_names: [feed.example.org]
     redis_default_user: false
-    firewall_enabled: true
+    cistern_firewall: true
     firewall_allow: [10.213.17.1]       # this machine, whose tests are clients
   children:
     redis:

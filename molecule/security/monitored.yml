@@ -1,5 +1,7 @@
 # Laid over inventory.yml: what runs beside the servers, and has to show a certificate as well (tests/effects/security/test_programs.py).
 all:
+  vars:
+    cistern_monitoring: true
   children:
     feed:
       vars:

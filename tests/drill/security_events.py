@@ -16,7 +16,7 @@ from load import Load
 
 EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
-OPEN = {"redis_tls": "off", "redis_tls_clients": "password", "firewall_enabled": False}
+OPEN = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
 OPEN.update(redis_default_user=True, redis_users=[])
 # The longest way, from plain text to TLS alone, has three steps.
 RUNS = 5
@@ -184,14 +184,14 @@ def another_ca(deployment):
         deployment.bring(redis_ca_dir=str(folder))
 
 
-@transition("firewall-on", "`firewall_enabled`: off to on")
+@transition("firewall-on", "`cistern_firewall`: off to on")
 def firewall_on(deployment):
-    deployment.bring(firewall_enabled=True)
+    deployment.bring(cistern_firewall=True)
 
 
-@transition("firewall-off", "`firewall_enabled`: on to off")
+@transition("firewall-off", "`cistern_firewall`: on to off")
 def firewall_off(deployment):
-    deployment.bring(firewall_enabled=False)
+    deployment.bring(cistern_firewall=False)
 
 
 @transition("default-on", "`redis_default_user`: off to on, and the application back to it")

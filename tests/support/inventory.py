@@ -19,7 +19,7 @@ from ansible.vars.manager import VariableManager
 ROOT = Path(__file__).resolve().parents[2]
 # One SSH connection a host for a whole session; a socket's path must be short.
 CONTROL = tempfile.TemporaryDirectory(prefix="cistern-ssh-")
-OF_THE_HOST = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_")
+OF_THE_HOST = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_", "cistern_")
 
 
 @functools.cache

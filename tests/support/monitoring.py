@@ -18,10 +18,11 @@ FETCH = "import sys, urllib.request as u; sys.stdout.write(u.urlopen(sys.argv[1]
 
 
 def read(inventory):
-    """Return the machines of an inventory by the name of their first host; none where it has no group `monitoring`."""
+    """Return the machines of an inventory by the name of their first host; none where monitoring is disabled."""
     said = {group: host_vars_of(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
     machines = {}
-    for group in GROUPS if said["monitoring"] else ():
+    is_enabled = any(host_vars.get("cistern_monitoring") for host_vars in said["monitoring"].values())
+    for group in GROUPS if is_enabled else ():
         for name, host_vars in said[group].items():
             address = host_vars.get("ansible_host", name)
             machine = machines.setdefault(address, Machine(name, host_vars))
@@ -123,5 +124,4 @@ def _mode(machine, name):
 
 def thresholds():
     """Return the role's baseline."""
-    text = (ROOT / "roles/monitoring/vars/main/baseline.yml").read_text(encoding="utf-8")
-    return yaml.safe_load(text)["__monitoring_thresholds_baseline"]
+    return yaml.safe_load((ROOT / "plugins/plugin_utils/monitoring/data/thresholds.yml").read_text(encoding="utf-8"))

@@ -10,7 +10,7 @@ def closed(target, stranger):
     """Return {name: [address, port, []]} of the ports of a machine that another one must not reach."""
     found = {}
     for name, host_vars, address, port, lets_in in _ports(target, stranger):
-        if host_vars.get("firewall_enabled") and not lets_in:
+        if host_vars.get("cistern_firewall") and not lets_in:
             found[name] = [address, int(port), []]
     return found
 
@@ -18,7 +18,7 @@ def closed(target, stranger):
 def guarded(target):
     """Return the ports of a machine that have rules."""
     return {
-        int(port) for _name, host_vars, _at, port, _in in _ports(target, target) if host_vars.get("firewall_enabled")
+        int(port) for _name, host_vars, _at, port, _in in _ports(target, target) if host_vars.get("cistern_firewall")
     }
 
 

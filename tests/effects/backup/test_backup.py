@@ -25,7 +25,8 @@ STAGES = (
 def monitored(playbook, tmp_path_factory):
     """Enable the metrics of cache1 for this file, and return the playbook options that do so."""
     path = tmp_path_factory.mktemp("inventory") / "monitoring.yml"
-    path.write_text(json.dumps({"monitoring": {"hosts": {"store1": None}}}))
+    groups = {"all": {"vars": {"cistern_monitoring": True}}, "monitoring": {"hosts": {"store1": None}}}
+    path.write_text(json.dumps(groups))
     options = ["--inventory", str(path), "--limit", "cache1"]
     playbook.run(options=options, name="redis_backup")
     yield options

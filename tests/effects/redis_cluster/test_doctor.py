@@ -57,7 +57,7 @@ def test_suggested_command_removes_an_unknown_node(diagnose, cluster):
         password = shlex.quote(host.vars["redis_password"])
         faults.inside(host, f"export REDISCLI_AUTH={password}; {report.mend('cluster-stranger', host.name)}")
         # A cluster bus with TLS requires a certificate, so a disabled firewall is not a finding.
-        report = diagnose(firewall_enabled=False)
+        report = diagnose(cistern_firewall=False)
         assert report.code == 0 and cluster_findings(report) == set(), report.output
 
 

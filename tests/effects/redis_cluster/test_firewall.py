@@ -135,11 +135,11 @@ def test_reverts_unconfirmed_initial_rules(playbook, node, spare):
 
 def test_disabling_removes_rules_and_files(playbook, node, spare):
     tables = faults.inside(node, "nft list tables")
-    playbook.run({"firewall_enabled": False}, FIRST_MACHINE, name="firewall")
+    playbook.run({"cistern_firewall": False}, FIRST_MACHINE, name="firewall")
     assert open_ports(spare, node) == node.ports()
     directories = "/etc/cistern /etc/systemd /usr/local/lib/cistern /var/lib/cistern"
     assert faults.inside(node, f"find {directories} -name '*firewall*'") == ""
-    assert playbook.run({"firewall_enabled": False}, FIRST_MACHINE, name="firewall").changed == 0
+    assert playbook.run({"cistern_firewall": False}, FIRST_MACHINE, name="firewall").changed == 0
     playbook.run(options=FIRST_MACHINE)
     assert open_ports(spare, node) == []
     assert faults.inside(node, "nft list tables") == tables

@@ -234,7 +234,7 @@ class TestChangeThatNeedsRestarts:
 
 def test_rejects_sentinel_port_in_use(playbook, sentinels):
     pids = read_pids(sentinels)
-    run = playbook.run({"redis_sentinel_tls_port": 22, "firewall_enabled": False}, fails=True)
+    run = playbook.run({"redis_sentinel_tls_port": 22, "cistern_firewall": False}, fails=True)
     for name in sentinels:
         assert Message("HOST_PORT_IN_USE", name, 22, "ssh.service") in run.messages
         assert Message("SENTINEL_TLS_PORT_CHANGED", name) in run.messages

@@ -25,7 +25,7 @@ def deployment(module_network):
     # A slow test machine must not cause a failover.
     settings = {"down-after-milliseconds": 60000}
     return Deployment(
-        module_network, 3, redis_mode="sentinel", redis_sentinel_config=settings, groups=groups
+        module_network, 3, redis_mode="sentinel", redis_sentinel_config=settings, groups=groups, cistern_monitoring=True
     ).converge()
 
 

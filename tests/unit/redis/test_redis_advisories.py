@@ -49,7 +49,7 @@ def test_a_hole_of_the_bus_matters_where_others_reach_it():
     node = Instance("a", ("a", 22), {}, {}, {}, {}, facts=facts)
     assert not list(advisories.problems(node))
     [(refuse, text, _names)] = advisories.problems(node, ["a"])
-    assert not refuse and BUS in text and "firewall_enabled" in text
+    assert not refuse and BUS in text and "cistern_firewall" in text
 
 
 def instance(tls, found):
