@@ -19,6 +19,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
+from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 
 
 class ActionModule(InventoryCheck):
@@ -31,12 +32,6 @@ class ActionModule(InventoryCheck):
 
     ROLE = "citus"
 
-    def run(self, tmp=None, task_vars=None):
-        # Other roles only read the cluster. The hosts of their plays are not nodes, and may run in batches.
-        self._manages_nodes = task_vars.get("role_name", "citus") == "citus"
-        self.ROLE = "citus" if self._manages_nodes else ""
-        return super().run(tmp, task_vars)
-
     def validate(self):
         groups = self.vars["groups"]
         coordinators = groups.get("citus_coordinator", [])
@@ -44,7 +39,7 @@ class ActionModule(InventoryCheck):
         nodes = [citus_node.read(self.inventory, name) for name in names]
         options = citus_schema.options()
         errors, warnings = citus_inventory.check(nodes, options, citus_schema.settings())
-        if self._manages_nodes:
+        if self.is_own_play:
             errors += citus_inventory.check_batch(names, self.vars)
         variable = self._task.args.get("names")
         target = self.vars.get(variable, "") if variable else ""
@@ -58,6 +53,7 @@ class ActionModule(InventoryCheck):
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
             more, risks = host_checks.of_citus(claims, observed, nodes)
             more += [text for node in nodes for text in self._wrong(node)]
+            more += opt_in.find_refusals(self.inventory, self.vars["ansible_play_hosts_all"], [self._register()])
             whys = {name: self._certificate_due(name) for name in claims}
             more += certificates.moved_in_part("citus_ca_dir", [*whys.values()], sorted(self.left_out() & {*claims}))
             no_ca, new_ca = certificates.check_presence(nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA)

@@ -72,8 +72,8 @@ class ActionModule(ReportingAction):
     """
 
     def execute(self, args, task_vars):
-        requests = args["requests"]
-        if not requests:
+        requests = args.get("requests", [{}])
+        if not requests:  # no role manages this host
             return {"changed": False, "due": {}}
         args = {name: value for request in requests for name, value in request.items() if name != "due"}
         due = {name: value for request in requests for name, value in request.get("due", {}).items()}

@@ -12,7 +12,10 @@ class InventoryCheck(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
-        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE)
+        # Other roles only read the result. Their plays have other hosts, and may run in batches.
+        caller = task_vars.get("role_name", self.ROLE)
+        self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
+        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else "")
         self.inventory = self.vars.inventory
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
             return failed(
@@ -22,6 +25,7 @@ class InventoryCheck(ActionBase):
                 ]
             )
         errors, warnings, found = self.validate()
+        errors = [*self.inventory.find_shared_problems(), *errors]
         return failed(errors) if errors else {"changed": False, "warnings": warnings, **(found() if found else {})}
 
     def validate(self):

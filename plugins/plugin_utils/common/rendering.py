@@ -1,6 +1,7 @@
 """Render a role's files on the controller, so that one module call carries all of them to the host."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import DEFAULTS
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 
 SHARED = ROLES.parent / "templates"
@@ -21,7 +22,7 @@ def rendered(action, task_vars, files, role=None):
         directory = source.removesuffix(path)
         if directory not in templars:  # a new environment has to look up every filter again
             templars[directory] = action._templar.copy_with_new_env(searchpath=[directory, str(SHARED)])
-        templars[directory].available_variables = {**task_vars, **own}
+        templars[directory].available_variables = {**DEFAULTS, **task_vars, **own}
         text = trust_as_template(action._loader.get_text_file_contents(source))
         return templars[directory].template(text, escape_backslashes=False, overrides=OVERRIDES)
 

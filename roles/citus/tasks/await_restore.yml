@@ -1,7 +1,7 @@
 ---
 # A node was confirmed as lost and is now empty. It needs the restore programs, and must not join the cluster.
 
-- name: Recovery | Install the backup programs
+- name: Install the backup programs
   cistern.core.systemd_units:
     service: "{{ __citus_backup_units }}"
   register: __citus_restore_prepared
@@ -9,7 +9,7 @@
   failed_when: __citus_restore_prepared is failed and '[BACKUP_STANZA_MISMATCH]' not in __citus_restore_prepared.msg
   when: __citus_node.is_backed_up
 
-- name: Recovery | Stop until the cluster is restored
+- name: Stop until the cluster is restored
   ansible.builtin.fail:
     msg: >-
       [CITUS_RESTORE_REQUIRED] The data of {{ __citus_validated.lost | join(', ') }} must now be restored. Without a backup, see

@@ -4,11 +4,11 @@
 - name: Back up the cluster
   any_errors_fatal: true
   block:
-    - name: Backup | Validate the inventory
+    - name: Validate the inventory
       ansible.builtin.import_tasks: validate.yml
       tags: [always]
 
-    - name: Backup | Validate the request
+    - name: Validate the request
       ansible.builtin.assert:
         that: __citus_backup_error == ''
         fail_msg: "{{ __citus_backup_error }}. No host was touched."
@@ -16,10 +16,10 @@
       run_once: true
       tags: [always]
 
-    - name: Backup | Lock the cluster
+    - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
-    - name: Backup | Back up each node
+    - name: Back up each node
       cistern.core.citus_backup:
         unit: "{{ __citus_node.backup_unit }}"
         state: "{{ __citus_node.backup_state_dir }}"
@@ -27,7 +27,7 @@
       when: __citus_node.is_present
       tags: [citus, citus_backup]
 
-    - name: Backup | Create a restore point
+    - name: Create a restore point
       cistern.core.citus_backup:
         unit: "{{ __citus_node.backup_unit }}"
         state: "{{ __citus_node.backup_state_dir }}"

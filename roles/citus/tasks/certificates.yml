@@ -2,7 +2,7 @@
 # All nodes trust the CA before any node presents a certificate from it. A private key is created on its node and never leaves it,
 # unless it was issued externally. configure.yml installs the key and the certificate together.
 
-- name: Certificates | Create the CA
+- name: Create the CA
   ansible.builtin.include_role:
     name: certificates
     tasks_from: authority
@@ -16,13 +16,13 @@
     certificates_authority: "{{ __citus_certificates.authority }}"
   when: __citus_certificates.needs_authority
 
-- name: Certificates | Trust the CA and the nodes' common names
+- name: Trust the CA and the nodes' common names
   cistern.core.citus_server:
     phase: trust
     node: "{{ __citus_server }}"
   when: __citus_certificates.needs_trust
 
-- name: Certificates | Install the externally issued certificate's key
+- name: Install the externally issued certificate's key
   ansible.builtin.include_role:
     name: certificates
     tasks_from: issued
@@ -34,7 +34,7 @@
     certificates_server: "{{ __citus_certificates.server }}"
   when: __citus_certificates.needs_issued_key
 
-- name: Certificates | Issue the node's certificate
+- name: Issue the node's certificate
   ansible.builtin.include_role:
     name: certificates
     tasks_from: certificate

@@ -1,14 +1,14 @@
 ---
 # citus_server inspects the node again after its changes, and fails if any drift remains.
 
-- name: Configure | Create the database cluster and apply its configuration
+- name: Create the database cluster and apply its configuration
   cistern.core.citus_server:
     phase: change
     node: "{{ __citus_server }}"
   register: __citus_configured
   when: __citus_changes.needs_configuration
 
-- name: Configure | Restart one node at a time, the coordinator last
+- name: Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:
     file: restart.yml
     apply:

@@ -1,7 +1,7 @@
 ---
 # These tasks run on each node without DDL propagation, because other nodes may be down or not installed yet.
 
-- name: Database | Create the application's roles and set the password
+- name: Create the application's roles and set the password
   cistern.core.citus_password:
     database: postgres
     port: "{{ citus_port }}"
@@ -11,13 +11,13 @@
   environment: "{{ __citus_local_session }}"
   when: __citus_changes.needs_database
 
-- name: Database | Report the changes in check mode
+- name: Report the changes in check mode
   ansible.builtin.debug:
     msg: "[CITUS_DATABASE_CREATE] make what is missing of the database {{ citus_database }}, its extension citus, and who reads its statistics"
   changed_when: true
   when: __citus_changes.needs_database and ansible_check_mode
 
-- name: Database | Create the missing objects
+- name: Create the missing objects
   ansible.builtin.include_tasks:
     file: database_contents.yml
     apply:

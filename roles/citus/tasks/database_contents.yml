@@ -1,5 +1,5 @@
 ---
-- name: Database | Create the monitoring roles
+- name: Create the monitoring roles
   community.postgresql.postgresql_user:
     name: "{{ __citus_observer }}"
     role_attr_flags: LOGIN,NOSUPERUSER,NOCREATEDB,NOCREATEROLE
@@ -9,7 +9,7 @@
   loop_control:
     loop_var: __citus_observer
 
-- name: Database | Grant pg_monitor to the monitoring roles
+- name: Grant pg_monitor to the monitoring roles
   community.postgresql.postgresql_membership:
     groups: [pg_monitor]
     target_roles: "{{ __citus_changes.observers }}"
@@ -17,7 +17,7 @@
     login_port: "{{ citus_port }}"
   when: __citus_changes.observers != []
 
-- name: Database | Create the database
+- name: Create the database
   community.postgresql.postgresql_db:
     name: "{{ citus_database }}"
     owner: "{{ citus_role }}"
@@ -26,7 +26,7 @@
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
 
-- name: Database | Create the Citus extension
+- name: Create the Citus extension
   community.postgresql.postgresql_ext:
     name: citus
     login_db: "{{ citus_database }}"

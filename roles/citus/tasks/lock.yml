@@ -1,7 +1,7 @@
 ---
 # Locks the cluster until ansible-playbook exits. See docs/locking.md.
 
-- name: Lock | Lock the cluster
+- name: Lock the cluster
   cistern.core.deployment_lock:
     name: "{{ __citus_lock.name }}"
   loop: "{{ __citus_locks }}"

@@ -1,7 +1,7 @@
 ---
 # One module call returns the host's facts and the node's drift. The coordinator also reports the cluster's drift.
 
-- name: Observe | Inspect the node
+- name: Inspect the node
   cistern.core.observe:
     requests: ["{{ __citus_observation }}"]
   register: __citus_observed

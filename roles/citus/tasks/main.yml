@@ -7,6 +7,20 @@
       ansible.builtin.import_tasks: observe.yml
       tags: [always]
 
+    # A new node must be allowed in before it connects to its peers.
+    - name: Apply the firewall rules
+      ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [citus]}}
+      when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
+      tags: [citus, firewall]
+
+    - name: Report the unchanged cluster
+      cistern.core.health:
+        strict: "{{ health_strict | default(false) }}"
+      when: not __citus_needs_run and not __cistern_in_site | default(false)
+      run_once: true
+      check_mode: false
+      tags: [always, health]
+
     # Unlike a skipped task, a meta task does not fork a worker for each host.
     - name: End the role if the cluster needs no changes
       ansible.builtin.meta: end_role
@@ -16,7 +30,7 @@
     - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
-    - name: Install | Install and hold the packages
+    - name: Install and hold the packages
       ansible.builtin.include_tasks:
         file: packages.yml
         apply:
@@ -48,7 +62,7 @@
       ansible.builtin.import_tasks: topology.yml
       tags: [citus, citus_topology]
 
-    - name: Tables | Distribute the tables
+    - name: Distribute the tables
       cistern.core.citus_table:
         database: "{{ citus_database }}"
         port: "{{ citus_port }}"
@@ -56,7 +70,7 @@
       when: citus_tables | length > 0 and __citus_node.is_coordinator
       tags: [citus, citus_tables]
 
-    - name: Backup | Install the backup programs and timers
+    - name: Install the backup programs and timers
       cistern.core.systemd_units:
         service: "{{ __citus_backup_units }}"
       when: __citus_changes.needs_backup_units

@@ -1,11 +1,11 @@
 ---
-- name: Observe | Validate the inventory
+- name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
 
-- name: Observe | Inspect the node
+- name: Inspect the node
   ansible.builtin.import_tasks: machine.yml
 
-- name: Observe | Validate the inventory against the observed state
+- name: Validate the inventory against the observed state
   cistern.core.citus_check:
     names: "{{ __citus_validate_target | default('') }}"
     machines: true

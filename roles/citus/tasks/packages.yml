@@ -1,5 +1,5 @@
 ---
-- name: Install | Check that the repositories provide the requested versions
+- name: Check that the repositories provide the requested versions
   cistern.core.apt_candidates:
     sources: "{{ __citus_apt_query.sources }}"
     packages: "{{ __citus_apt_query.packages }}"
@@ -7,12 +7,12 @@
   check_mode: false
   when: __citus_packages.missing != []
 
-- name: Install | Add the repositories and their keys
+- name: Add the repositories and their keys
   cistern.core.managed_files:
     files: "{{ __citus_packages.files }}"
   when: __citus_packages.missing != []
 
-- name: "Install | Install the packages of Citus {{ citus_version }}"
+- name: "Install the packages of Citus {{ citus_version }}"
   ansible.builtin.apt:
     name: "{{ __citus_packages.install }}"
     state: present
@@ -23,10 +23,10 @@
   # In check mode, APT does not have the repositories yet, and apt_candidates has already reported the change.
   when: __citus_packages.missing != [] and not ansible_check_mode
 
-- name: Install | Inspect the node again
+- name: Inspect the node again
   ansible.builtin.import_tasks: machine.yml
 
-- name: Install | Hold or release the packages
+- name: Hold or release the packages
   ansible.builtin.dpkg_selections:
     name: "{{ __citus_held }}"
     selection: "{{ __citus_packages.selection }}"

@@ -1,15 +1,15 @@
 ---
 # Entry point of playbooks/citus_rebalance.yml. Polls the coordinator until the shard moves have finished.
 
-- name: Rebalance | Validate the inventory
+- name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Rebalance | Lock the cluster
+- name: Lock the cluster
   ansible.builtin.import_tasks: lock.yml
   when: not citus_rebalance_stop | default(false) | bool
 
-- name: Rebalance | Rebalance the shards, or stop the running rebalance
+- name: Rebalance the shards, or stop the running rebalance
   cistern.core.citus_rebalance:
     database: "{{ citus_database }}"
     port: "{{ citus_port }}"

@@ -17,13 +17,13 @@
       ansible.builtin.import_tasks: topology.yml
       tags: [citus, citus_remove]
 
-    - name: Remove | Update the backup programs and timers
+    - name: Update the backup programs and timers
       cistern.core.systemd_units:
         service: "{{ __citus_backup_units }}"
       when: __citus_changes.needs_backup_units
       tags: [citus, citus_remove]
 
-    - name: Remove | Delete the data
+    - name: Delete the data
       ansible.builtin.command:
         argv: [pg_dropcluster, "{{ postgresql_version }}", "{{ citus_cluster }}"]
         removes: "{{ citus_data_dir }}"

@@ -1,5 +1,5 @@
 ---
-- name: Configure | Restart the node unless another node has failed
+- name: Restart the node unless another node has failed
   cistern.core.citus_server:
     phase: restart
     node: "{{ __citus_server }}"
@@ -8,13 +8,13 @@
   ignore_errors: true
 
 # They would otherwise fail to start at their next reboot.
-- name: Configure | Restore the previous settings on nodes that have not restarted
+- name: Restore the previous settings on nodes that have not restarted
   cistern.core.citus_server:
     phase: revert
     node: "{{ __citus_server }}"
   when: hostvars[__citus_batch].__citus_restarted | default({}) is failed and inventory_hostname != __citus_batch
 
-- name: Configure | Stop after a failed restart
+- name: Stop after a failed restart
   ansible.builtin.fail:
     msg: "{{ hostvars[__citus_batch].__citus_restarted.msg }} [{{ __citus_batch }}]"
   run_once: true

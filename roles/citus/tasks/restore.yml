@@ -5,11 +5,11 @@
 - name: Restore the cluster
   any_errors_fatal: true
   block:
-    - name: Restore | Validate the inventory
+    - name: Validate the inventory
       ansible.builtin.import_tasks: validate.yml
       tags: [always]
 
-    - name: Restore | Validate the request
+    - name: Validate the request
       ansible.builtin.assert:
         that: __citus_restore_errors == []
         fail_msg: "{{ __citus_restore_errors | join('\n') }}. No host was touched."
@@ -17,12 +17,12 @@
       run_once: true
       tags: [always]
 
-    - name: Restore | Skip nodes that are marked absent
+    - name: Skip nodes that are marked absent
       ansible.builtin.meta: end_role
       when: not __citus_node.is_present
       tags: [always]
 
-    - name: Restore | Inspect the repository and any interrupted restore
+    - name: Inspect the repository and any interrupted restore
       cistern.core.citus_restore:
         phase: observe
         restore: "{{ __citus_restore }}"
@@ -30,22 +30,22 @@
       check_mode: false
       tags: [citus, citus_restore]
 
-    - name: Restore | List the restore points
+    - name: List the restore points
       ansible.builtin.debug:
         msg: "{{ __citus_restore_status.points }}"
       run_once: true
       when: citus_restore_to | default('', true) == ''
       tags: [citus, citus_restore]
 
-    - name: Restore | End the role if no restore point is selected
+    - name: End the role if no restore point is selected
       ansible.builtin.meta: end_role
       when: citus_restore_to | default('', true) == ''
       tags: [citus, citus_restore]
 
-    - name: Restore | Lock the cluster
+    - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
-    - name: Restore | Validate the restore plan
+    - name: Validate the restore plan
       ansible.builtin.assert:
         that: __citus_restore_status.errors == []
         fail_msg: "{{ __citus_restore_status.errors | join('\n') }}\nNothing was changed."
@@ -53,7 +53,7 @@
       run_once: true
       tags: [citus, citus_restore]
 
-    - name: Restore | Query the application's current role, unless the server is down
+    - name: Query the application's current role, unless the server is down
       cistern.core.citus_password:
         phase: observe
         database: postgres
@@ -65,35 +65,35 @@
       failed_when: false
       tags: [citus, citus_restore]
 
-    - name: Restore | Fetch and verify the backup next to the current data
+    - name: Fetch and verify the backup next to the current data
       cistern.core.citus_restore: {phase: fetch, restore: "{{ __citus_restore }}"}
       register: __citus_restore_fetched
       tags: [citus, citus_restore]
 
-    - name: Restore | Stop the nodes and block clients
+    - name: Stop the nodes and block clients
       cistern.core.citus_restore: {phase: close, restore: "{{ __citus_restore }}"}
       register: __citus_restore_closed
       when: __citus_restore_status.problems == []
       tags: [citus, citus_restore]
 
-    - name: Restore | Start the nodes with the restored data
+    - name: Start the nodes with the restored data
       cistern.core.citus_restore: {phase: replace, restore: "{{ __citus_restore }}"}
       register: __citus_restore_replaced
       when: __citus_restore_status.problems == []
       tags: [citus, citus_restore]
 
-    - name: Restore | Verify the cluster on the coordinator
+    - name: Verify the cluster on the coordinator
       cistern.core.citus_restore: {phase: prove, restore: "{{ __citus_restore }}"}
       register: __citus_restore_proven
       when: __citus_node.is_coordinator and __citus_restore_status.problems == []
       tags: [citus, citus_restore]
 
-    - name: Restore | Admit clients, or roll back
+    - name: Admit clients, or roll back
       cistern.core.citus_restore: {phase: finish, restore: "{{ __citus_restore }}", problems: "{{ __citus_restore_status.problems }}"}
       environment: "{{ __citus_local_session }}"
       tags: [citus, citus_restore]
 
-    - name: Restore | Fail after a rollback
+    - name: Fail after a rollback
       ansible.builtin.assert:
         that: __citus_restore_status.problems == []
         fail_msg: "[RESTORE_ROLLED_BACK] Nothing was restored, and everything is as it was: {{ __citus_restore_status.problems | join('; ') }}."
@@ -101,7 +101,7 @@
       run_once: true
       tags: [citus, citus_restore]
 
-    - name: Restore | Apply the inventory to the restored cluster
+    - name: Apply the inventory to the restored cluster
       ansible.builtin.include_role:
         name: citus
         rolespec_validate: false

@@ -4,7 +4,7 @@
 - name: Add the new password
   any_errors_fatal: true
   block:
-    - name: Rotate | Require the database name as confirmation
+    - name: Require the database name as confirmation
       ansible.builtin.assert:
         that: citus_rotate | default('') == citus_database
         fail_msg: "[CITUS_TARGET_REQUIRED] citus_rotate: write the database of the cluster, {{ citus_database }}. No host was touched."
@@ -18,7 +18,7 @@
         __citus_rotating: true
       tags: [always]
 
-    - name: Rotate | Check that the password can be rotated
+    - name: Check that the password can be rotated
       ansible.builtin.assert:
         that: __citus_rotation_error == ''
         fail_msg: "{{ __citus_rotation_error }}. Nothing was changed."
@@ -38,7 +38,7 @@
       ansible.builtin.import_tasks: configure.yml
       tags: [citus, citus_rotate]
 
-    - name: Rotate | Set the new password on the unused role
+    - name: Set the new password on the unused role
       cistern.core.citus_password:
         phase: beside
         database: postgres
@@ -51,7 +51,7 @@
       when: __citus_node.is_present
       tags: [citus, citus_rotate]
 
-    - name: Rotate | Stop before the applications if tags skipped the nodes
+    - name: Stop before the applications if tags skipped the nodes
       ansible.builtin.assert:
         that: __citus_rotated is defined
         fail_msg: >-

@@ -5,7 +5,7 @@
 - name: Wait for clients to adopt the new password
   any_errors_fatal: true
   block:
-    - name: Rotate | Require that all applications have the new password
+    - name: Require that all applications have the new password
       ansible.builtin.assert:
         that: __citus_rotation_plan.stale_applications == []
         fail_msg: >-
@@ -16,7 +16,7 @@
       run_once: true
       tags: [always]
 
-    - name: Rotate | Report the grace period
+    - name: Report the grace period
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_plan.seconds }} s more,
@@ -25,7 +25,7 @@
       when: not __citus_rotation_plan.ends_early
       tags: [citus, citus_rotate]
 
-    - name: Rotate | Wait for clients that use the old password
+    - name: Wait for clients that use the old password
       cistern.core.citus_password:
         phase: wait
         database: postgres
@@ -40,7 +40,7 @@
       when: __citus_node.is_present
       tags: [citus, citus_rotate]
 
-    - name: Rotate | Report the remaining connections
+    - name: Report the remaining connections
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_OLD_CONNECTIONS]

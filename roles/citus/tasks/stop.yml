@@ -1,7 +1,7 @@
 ---
 # Stops a node that has left the cluster, and keeps its data.
 
-- name: Topology | Refuse to stop a node that the coordinator has not drained
+- name: Refuse to stop a node that the coordinator has not drained
   ansible.builtin.assert:
     that: __citus_check.coordinator.host in ansible_play_hosts
     fail_msg: >-
@@ -10,11 +10,11 @@
       moves its shards away first. Nothing was stopped: run without --limit, or add {{ __citus_check.coordinator.host }} to it.
     quiet: true
 
-- name: Topology | Disable the server's start at boot
+- name: Disable the server's start at boot
   cistern.core.managed_files:
     files: ["{{ __citus_changes.start_file }}"]
 
-- name: Topology | Stop the server
+- name: Stop the server
   ansible.builtin.systemd_service:
     name: "{{ __citus_node.unit }}"
     state: stopped

@@ -1,13 +1,13 @@
 ---
 # The coordinator connects to the other nodes, and reports the progress of shard moves.
 
-- name: Topology | Add, drain and remove nodes
+- name: Add, drain and remove nodes
   cistern.core.citus_node:
     cluster: "{{ __citus_topology }}"
   register: __citus_joined
   when: __citus_node.is_coordinator and __citus_node.is_present
 
-- name: Topology | Stop the servers of removed nodes
+- name: Stop the servers of removed nodes
   ansible.builtin.include_tasks:
     file: stop.yml
     apply:

@@ -4,7 +4,7 @@
 - name: Upgrade the cluster
   any_errors_fatal: true
   block:
-    - name: Upgrade | Require the database name as confirmation
+    - name: Require the database name as confirmation
       ansible.builtin.assert:
         that: citus_upgrade | default('') == citus_database
         fail_msg: >-
@@ -20,10 +20,10 @@
         __citus_upgrading: true
       tags: [always]
 
-    - name: Upgrade | Lock the cluster
+    - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
-    - name: Upgrade | Check that the repositories provide the requested versions
+    - name: Check that the repositories provide the requested versions
       cistern.core.apt_candidates:
         sources: "{{ __citus_apt_query.sources }}"
         packages: "{{ __citus_apt_query.packages }}"
@@ -31,7 +31,7 @@
       check_mode: false
       tags: [citus, citus_upgrade]
 
-    - name: Upgrade | Refuse a downgrade
+    - name: Refuse a downgrade
       ansible.builtin.assert:
         that: __citus_packages.downgrades == []
         fail_msg: >-
@@ -41,7 +41,7 @@
         quiet: true
       tags: [citus, citus_upgrade]
 
-    - name: Upgrade | Upgrade one node at a time, the coordinator last
+    - name: Upgrade one node at a time, the coordinator last
       ansible.builtin.include_tasks:
         file: upgrade_node.yml
         apply:
@@ -51,7 +51,7 @@
         loop_var: __citus_batch
       tags: [citus, citus_upgrade]
 
-    - name: Upgrade | Update the extensions
+    - name: Update the extensions
       community.postgresql.postgresql_ext:
         name: "{{ __citus_extension }}"
         version: latest
@@ -75,7 +75,7 @@
       tags: [citus, citus_upgrade]
       block:
         # Every name is schema-qualified, because the application could define overloads that would run as the superuser.
-        - name: Upgrade | Query the version of every node
+        - name: Query the version of every node
           community.postgresql.postgresql_query:
             query: >-
               SELECT nodename, success, result FROM pg_catalog.run_command_on_all_nodes($$
@@ -92,7 +92,7 @@
           register: __citus_versions
           changed_when: false
 
-        - name: Upgrade | Require the same version on all nodes
+        - name: Require the same version on all nodes
           ansible.builtin.assert:
             that: __citus_versions.query_result | map(attribute='result') | unique | length == 1
             fail_msg: >-

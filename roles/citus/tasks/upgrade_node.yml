@@ -4,12 +4,12 @@
 - name: Upgrade one node
   when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
   block:
-    - name: Upgrade | Add the repositories and their keys
+    - name: Add the repositories and their keys
       cistern.core.managed_files:
         files: "{{ __citus_packages.files }}"
       when: __citus_packages.upgrades != {}
 
-    - name: Upgrade | Install the packages without a restart
+    - name: Install the packages without a restart
       ansible.builtin.apt:
         name: "{{ __citus_offered.install }}"
         state: present
@@ -20,20 +20,20 @@
         policy_rc_d: 101
       when: __citus_packages.upgrades != {} and not ansible_check_mode
 
-    - name: Upgrade | Test the new libraries, then restart
+    - name: Test the new libraries, then restart
       cistern.core.citus_server:
         phase: restart
         node: "{{ __citus_server }}"
         upgrades: "{{ __citus_packages.upgrades }}"
 
     # A skipped import would overwrite the other nodes' observations.
-    - name: Upgrade | Inspect the node again
+    - name: Inspect the node again
       ansible.builtin.include_tasks:
         file: machine.yml
         apply:
           tags: [citus, citus_upgrade]
 
-    - name: Upgrade | Hold or release the packages
+    - name: Hold or release the packages
       ansible.builtin.dpkg_selections:
         name: "{{ __citus_held }}"
         selection: "{{ __citus_packages.selection }}"

@@ -4,7 +4,7 @@
 
 # A new member must be allowed in before it connects to its peers.
 - name: Apply the firewall rules
-  ansible.builtin.include_role: {name: firewall, tasks_from: apply, rolespec_validate: false, apply: {tags: [redis, firewall]}}
+  ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [redis]}}
   when: __redis_observed.due.firewall | default(false) or __redis_observed.due.firewall_left | default(false)
   tags: [redis, firewall]
 
