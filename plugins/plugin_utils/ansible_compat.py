@@ -1,5 +1,6 @@
 """Every use of Ansible's internals in the collection. Review this file for each new ansible-core release."""
 
+import functools
 import os
 
 from ansible import release
@@ -15,6 +16,7 @@ if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VER
 
 from ansible._internal._datatag._tags import Origin  # noqa: E402 - missing in unsupported versions
 from ansible._internal._task import TaskContext  # noqa: E402
+from ansible._internal._templating._engine import TemplateMode  # noqa: E402
 from ansible.template import trust_as_template  # noqa: E402
 
 __all__ = ["TaskVariableSource", "origin", "position", "trust_as_template"]
@@ -84,4 +86,6 @@ class TaskVariableSource:
 
     def create_evaluator(self, variables):
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
-        return self._templar.copy_with_new_env(available_variables=variables).template
+        engine = self._templar.copy_with_new_env(available_variables=variables)._engine
+        # Inside a lookup, Templar.template() would return lazy containers and defer errors.
+        return functools.partial(engine.template, mode=TemplateMode.ALWAYS_FINALIZE)
