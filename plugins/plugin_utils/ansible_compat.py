@@ -84,6 +84,11 @@ class TaskVariableSource:
         """Return a host's registered results and the variables from set_fact."""
         return self._manager._nonpersistent_fact_cache.get(name, {})
 
+    def read_file(self, path):
+        """Return a controller file as the `file` lookup does: found, decrypted and stripped. Raises AnsibleError."""
+        variables = {"path": path, "ansible_search_path": self.current.get("ansible_search_path", [])}
+        return self.create_evaluator(variables)(trust_as_template("{{ lookup('ansible.builtin.file', path) }}"))
+
     def create_evaluator(self, variables):
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine

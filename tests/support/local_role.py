@@ -10,6 +10,7 @@ import re
 
 import jinja2
 import jinja2.meta
+from ansible.errors import AnsibleError
 from ansible.plugins.filter import core as core_filters
 from ansible.plugins.filter import mathstuff
 from ansible.plugins.test import core as core_tests
@@ -123,6 +124,11 @@ class PlainSource:
 
     def get_registers(self, name):
         return self._registers.get(name, {})
+
+    def read_file(self, path):
+        if not (ROOT / path).is_file():
+            raise AnsibleError(f"File not found: {path}")
+        return (ROOT / path).read_text().rstrip()
 
     def create_evaluator(self, variables):
         def evaluate(value):

@@ -3,6 +3,9 @@
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 
+# These roles run the checks of Redis and Citus, but the hosts of their plays must not be taken for servers.
+CLIENT_ROLES = ("app_env", "app_example", "doctor")
+
 
 class InventoryCheck(ActionBase):
     """Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory."""
@@ -12,7 +15,8 @@ class InventoryCheck(ActionBase):
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
-        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE)
+        caller = task_vars.get("role_name")
+        self.vars = hostvars.resolve(self._templar, task_vars, caller if caller in CLIENT_ROLES else self.ROLE)
         self.inventory = self.vars.inventory
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
             return failed(

@@ -160,7 +160,7 @@ class HostVariables(Mapping):
             raw = self._raw[variable] if variable in self._raw else DEFAULTS[variable]
             is_final = raw is self.inventory.source.get_registers(self.name).get(variable)
             is_plain = isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
-            self._values[variable] = raw if is_final or is_plain else self._evaluate(raw)
+            self._values[variable] = raw if is_final or is_plain else self.evaluate(raw)
         return self._values[variable]
 
     def __contains__(self, variable):
@@ -185,7 +185,8 @@ class HostVariables(Mapping):
         return self.inventory.source.get_inventory_variables(self.name)
 
     @functools.cached_property
-    def _evaluate(self):
+    def evaluate(self):
+        """A function that evaluates a value from select_defined(), or a part of one."""
         return self.inventory.source.create_evaluator({**DEFAULTS, **self._raw})
 
 
