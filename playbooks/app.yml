@@ -12,9 +12,9 @@
   gather_facts: false
   tags: [app]
   tasks:
-    - name: Look for hosts that run the example
+    - name: Require hosts that run the example
       ansible.builtin.assert:
-        that: groups.app | default([]) | map('extract', hostvars) | map(attribute='app_example', default=false) | map('bool') | select | list != []
+        that: groups[cistern_groups.app | default('app')] | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
         fail_msg: >-
           [APP_EXAMPLE_NOT_ENABLED] No host of the inventory runs the example;
           put one into the group app, and write app_example: true for it. No host was touched.

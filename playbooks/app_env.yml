@@ -12,19 +12,11 @@
   gather_facts: false
   tags: [app_env]
   tasks:
-    - name: Look for hosts of the application
+    - name: Require application hosts
       ansible.builtin.assert:
-        that: groups.app | default([]) != []
+        that: groups[cistern_groups.app | default('app')] | default([]) != []
         fail_msg: >-
           [APP_GROUP_EMPTY] The inventory has no host in the group app; put the hosts that get the .env into it. No host was touched.
-        quiet: true
-      run_once: true
-
-    - name: Look for hosts of Redis or Citus
-      ansible.builtin.assert:
-        that: groups.redis | default([]) != [] or groups.citus | default([]) != []
-        fail_msg: >-
-          [APP_NO_DATA_SERVICES] The inventory has no host in the groups redis and citus; the .env says where these are. No host was touched.
         quiet: true
       run_once: true
 

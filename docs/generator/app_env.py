@@ -12,5 +12,5 @@ What `app_env` is laid over.
 
 
 def baseline():
-    keys = load("roles/app_env/vars/main/baseline.yml")["__app_env_baseline"]
+    keys = load("plugins/plugin_utils/app_env/data/baseline.yml")
     return BASELINE + table(("key", "value"), *((f"`{key}`", code(value)) for key, value in keys.items()))

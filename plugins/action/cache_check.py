@@ -4,7 +4,10 @@ import os
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import (
+    hash_tags,
+    model,  # noqa: F401 - compiled once, before Ansible forks
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
@@ -24,8 +27,10 @@ class ActionModule(InventoryCheck):
     reach it. `databases` are {host: where its queries go}.
     """
 
+    ROLE = "cache"
+
     def validate(self):
-        names = self.vars["groups"].get("redis", [])
+        names = self.inventory.groups["redis"]
         hosts = [host for host in (self._host(name) for name in names) if host.deployment]
         cluster = self._cluster()
         policies, errors = cache_policy.check(hosts, role_files.options("cache"), cache_policy.BASELINE, cluster)
@@ -51,8 +56,7 @@ class ActionModule(InventoryCheck):
         """Yield what the application of a cluster has to know; told where it is wanted, as it stays so."""
         if not boolean(self._task.args.get("hash_tags", False)):
             return
-        of_host = self.vars["hostvars"]
-        divided = {host.deployment for host in hosts if modes.of(of_host[host.name].get("redis_mode")).has_slots}
+        divided = {host.deployment for host in hosts if modes.of(self.inventory[host.name]["redis_mode"]).has_slots}
         for name, policy in policies.items():
             text = hash_tags.warning(policy) if name in divided else None
             if text:
@@ -60,7 +64,7 @@ class ActionModule(InventoryCheck):
 
     def _cluster(self):
         """Return where the Citus of the inventory is reached: {host, port, name, ca}, {} where it has none."""
-        names = self.vars["groups"].get("citus_coordinator", [])[:1]
+        names = self.inventory.groups["citus_coordinator"][:1]
         for name in names:
             node = citus_node.read(self.inventory, name)
             options = citus_schema.options()
@@ -69,7 +73,7 @@ class ActionModule(InventoryCheck):
         return {}
 
     def _host(self, name):
-        deployment = str(self.vars["hostvars"][name].get("redis_deployment", ""))
+        deployment = str(self.inventory[name]["redis_deployment"])
         read = self.inventory.read(name, "cache", ("cache_",), cache_policy.LAYERS)
         return cache_policy.Host(name=name, deployment=deployment, **read)
 

@@ -5,17 +5,16 @@ import os
 import shlex
 import time
 
-from ansible.errors import AnsibleError
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected as doctor_want
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.model import Doctor
 
 
 class ActionModule(ActionBase):
-    """Takes `deployments`, `sentinels`, `cluster`, `thresholds`, and `json`, the path of a file or empty.
+    """Takes `thresholds` and `json`, the path of a file or empty.
 
     The evidence is the register __doctor_probed of each host of the play.
     """
@@ -26,15 +25,14 @@ class ActionModule(ActionBase):
         super().run(tmp, task_vars)
         args = self._task.args
         hosts = task_vars["ansible_play_hosts_all"]
+        doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
         want = {
             "inventory": _inventory(task_vars),
-            "deployments": args["deployments"],
-            "sentinels": args["sentinels"],
-            "cluster": args["cluster"],
+            **doctor.topology,
             "limits": args["thresholds"],
-            "hosts": {host: self._want(host, task_vars) for host in hosts},
+            "hosts": {host: doctor.describe_host(host) for host in hosts},
         }
-        evidence = {host: _evidence(task_vars["hostvars"].raw_get(host).get("__doctor_probed", {})) for host in hosts}
+        evidence = {host: _evidence(doctor.get_result("__doctor_probed", host)) for host in hosts}
         findings = doctor_judgement.judge(want, evidence)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -46,29 +44,6 @@ class ActionModule(ActionBase):
             "summary": doctor_report.summary(findings, evidence),
             "report": doctor_report.lines(findings, evidence),
         }
-
-    def _want(self, host, task_vars):
-        """Return what the host should have, without its secrets."""
-        machine = {"machine": doctor_want.machine(task_vars, host)}
-        try:
-            parts = doctor_want.of_host(self, task_vars, host, self._task.args)
-        except AnsibleError:
-            # the probe has told of it
-            return machine
-        own = self._task.args["deployments"].items()
-        of = next(((name, each) for name, each in own if host in [node["host"] for node in each["nodes"]]), None)
-        default_user = boolean(task_vars["hostvars"].raw_get(host).get("redis_default_user", True), strict=False)
-        for name, members in (("redis", "nodes"), ("sentinel", "sentinels")):
-            for _name, each in own if name in parts else ():
-                if host in [member["host"] for member in each[members]]:
-                    parts[name]["options"] = doctor_want.options(each, name, default_user)
-        for part in parts.values():
-            if isinstance(part, dict):
-                part.pop("password", None)
-                part.pop("secrets", None)
-        if of and "redis" in parts:
-            parts["redis"].update(deployment=of[0], mode=of[1]["mode"])
-        return {**parts, **machine}
 
 
 def _evidence(result):

@@ -2,11 +2,14 @@
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import model  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
 
 
 class ActionModule(InventoryCheck):
     """Looks at all hosts of the play; `thresholds` are those that there are."""
+
+    ROLE = "doctor"
 
     def validate(self):
         hosts = [

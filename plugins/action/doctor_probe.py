@@ -4,18 +4,20 @@ import time
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected as doctor_want
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.model import Doctor
 
 
 class ActionModule(ActionBase):
-    """Takes `deployments` and `sentinels` of redis_check and `cluster` of citus_check, each as far as there is one."""
+    """Takes no options. The registers __redis_check and __citus_check provide the topology."""
 
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
-        args = {"deployments": {}, "sentinels": {}, "cluster": {}, **self._task.args}
-        host = task_vars["inventory_hostname"]
+        doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
+        host, topology = doctor.host, doctor.topology
         try:
-            want = doctor_want.of_host(self, task_vars, host, args)
+            want = expected.of_host(doctor.variables, topology)
         except AnsibleError as error:
             reason = str(error).splitlines()[0]
             return {"failed": True, "msg": f"[VAR_TEMPLATE_ERROR] a variable of {host} cannot be evaluated: {reason}"}

@@ -6,14 +6,11 @@ module: doctor
 short_description: Hold the evidence of all hosts together and tell what is wrong
 description:
   - Runs on the controller. The evidence is the register C(__doctor_probed) of each host of the play, which
-    M(cistern.core.doctor_probe) has made.
+    M(cistern.core.doctor_probe) has made. The registers C(__redis_check) and C(__citus_check) provide the topology.
   - Changes nothing, and does not fail over what it finds.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  deployments: {description: Those of M(cistern.core.redis_check)., type: dict, required: true}
-  sentinels: {description: Those of M(cistern.core.redis_check)., type: dict, required: true}
-  cluster: {description: What M(cistern.core.citus_check) returns; empty without Citus., type: dict, required: true}
   thresholds: {description: The limits by name., type: dict, required: true}
   json:
     description: The file on the controller that the findings are written to. None is written where it is empty.
@@ -23,9 +20,6 @@ options:
 EXAMPLES = r"""
 - name: Tell what is wrong
   cistern.core.doctor:
-    deployments: "{{ __redis_check.deployments }}"
-    sentinels: "{{ __redis_check.sentinels }}"
-    cluster: {}
     thresholds: "{{ __doctor_thresholds }}"
     json: ''
   run_once: true

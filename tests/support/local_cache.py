@@ -10,8 +10,7 @@ import shutil
 from unittest import mock
 
 from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
-from ansible_collections.cistern.core.plugins.filter.cache_warm import cache_warm_files, cache_warm_request
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation, policy, report
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, model, policy, report
 
 
 def _connection(server):
@@ -46,10 +45,10 @@ class LocalCache:
 
     def warm(self, names="", check=False, **options):
         """Return the result of cache_warm for each server. `names` is cache_warm_families."""
-        request = cache_warm_request({"cache": self.policy}, "cache", names)
+        request = deployments.resolve_warm_request({"cache": self.policy}, "cache", names)
         assert request["errors"] == []
         families = request["families"]
-        files = {each["family"]: each["file"] for each in cache_warm_files(families)}
+        files = model.find_data_files(families)
         # One poll covers the whole job, so each result is final.
         arguments = {"deployment": "cache", "name": "redis", "families": families, "files": files, "poll": 300}
         if check:

@@ -9,6 +9,7 @@ import subprocess
 from unittest import mock
 
 import doctor_evidence
+import local_role
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected, judge, report
 from doctor_look import RELAXED_THRESHOLDS, Look
 
@@ -30,7 +31,8 @@ def diagnose(deployment, app=None, hidden=()):
     uses_tls = expected.tls.links(declared["tls"])
     sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
     for instance in deployment.instances:
-        host, variables = instance.host, _Variables(instance)
+        host = instance.host
+        variables = local_role.resolve("doctor", host.name, {host.name: instance.hostvars})
         parts = {"redis": expected.redis(variables, uses_tls)}
         if host in sentinel_hosts:
             parts["sentinel"] = expected.sentinel(variables, uses_tls)
@@ -64,13 +66,3 @@ def paste(command, server, answer="", check=True):
         result = server.host.services.systemctl(*call.split())
         assert result.returncode == 0, result.stderr
     return done
-
-
-class _Variables:
-    """Replaces expected.Variables, which needs Ansible's templar."""
-
-    def __init__(self, instance):
-        self._variables = instance.role_variables()
-
-    def __getitem__(self, expression):
-        return self._variables.evaluate("{{ " + expression + " }}")

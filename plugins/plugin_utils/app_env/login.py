@@ -4,26 +4,26 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.hostvars import Wrong, label_of, read
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import Wrong, label_of, read
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
 
 OWN = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
 
-def login(name, node, hostvars, values):
+def login(name, node, inventory, values):
     """Return {REDIS_USERNAME, REDIS_PASSWORD} of a user of the deployment of this node, {} without a name.
 
     `values` are what the file has without it. Who has no password is known by the certificate: both are None then, as a
     client that has a name sends it with an empty password.
     """
-    if not name and boolean(read(hostvars, node["host"], "redis_default_user", True), strict=False):
+    if not name and boolean(read(inventory, node["host"], "redis_default_user", True), strict=False):
         return {}
     if not name:
         raise Wrong(
             f"[VAR_MISSING] app_env_redis_user: is missing, and redis_default_user of {node['host']} is off; "
             "write one of redis_users"
         )
-    known = {user["name"]: user for user in redis_users.present(read(hostvars, node["host"], "redis_users", []))}
+    known = {user["name"]: user for user in redis_users.present(read(inventory, node["host"], "redis_users", []))}
     where = label_of("app_env_redis_user", name)
     if name not in known:
         hint = did_you_mean(name, known) or "; write it there, or the name of one that does"

@@ -1,8 +1,6 @@
 ---
-# The .env of an application: checked, and written. What a name means is in vars/main/.
-
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
 
-- name: Write the .env
+- name: Write the .env file
   ansible.builtin.import_tasks: write.yml

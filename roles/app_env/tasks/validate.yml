@@ -1,28 +1,26 @@
 ---
-# Wrong input ends here: all errors at once, before a host is touched.
-
-- name: Validate | Validate the inventory of Redis
+- name: Validate the Redis variables
   cistern.core.redis_check:
   register: __redis_check
   run_once: true
   check_mode: false
-  when: groups.redis | default([]) != []
+  when: __app_env_services.redis
 
-- name: Validate | Validate the key families of the caches
+- name: Validate the cache variables
   cistern.core.cache_check:
   register: __cache_check
   run_once: true
   check_mode: false
-  when: groups.redis | default([]) != []
+  when: __app_env_services.redis
 
-- name: Validate | Validate the inventory of Citus
+- name: Validate the Citus variables
   cistern.core.citus_check:
   register: __citus_check
   run_once: true
   check_mode: false
-  when: groups.citus | default([]) != []
+  when: __app_env_services.citus
 
-- name: Validate | Validate the variables of the application
+- name: Validate the application's variables
   ansible.builtin.assert:
     that: __app_env_errors == []
     fail_msg: "[APP_ENV_INVALID] The .env has errors. No host was touched.\n- {{ __app_env_errors | join('\n- ') }}"

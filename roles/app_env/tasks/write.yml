@@ -1,62 +1,59 @@
 ---
-# What was validated becomes a file, and the application is told of it.
-
-- name: Write | Refuse where the application would trust nobody
+- name: Require the CA certificates on the controller
   ansible.builtin.assert:
-    that: __app_env_lacks == []
+    that: __app_env_missing_authorities == []
     fail_msg: >-
-      [APP_CA_MISSING] {{ __app_env_lacks | join(' and ') }}
-      {{ 'is' if __app_env_lacks | length == 1 else 'are' }} not on the controller, and the application would
-      trust nobody. Bring the folder back, or run playbooks/site.yml first, which makes a new one. Nothing was changed.
+      [APP_CA_MISSING] The controller lacks {{ __app_env_missing_authorities | join(' and ') }}, so the application could not verify its servers.
+      Restore the directory, or run playbooks/site.yml first to create a new CA. Nothing was changed.
     quiet: true
 
-- name: Write | Observe as whom the application logs in to its database
+- name: Query the application's current database role
   cistern.core.citus_password:
     phase: observe
     database: postgres
-    port: "{{ __app_env_cluster.coordinator.port }}"
-    roles: "{{ __app_env_cluster.roles }}"
-    password: "{{ hostvars[__app_env_cluster.coordinator.host].citus_password }}"
+    port: "{{ __citus_check.coordinator.port }}"
+    roles: "{{ __citus_check.roles }}"
+    password: "{{ lookup('cistern.core.spec', 'app_env.database_password') }}"
   register: __app_env_login
-  delegate_to: "{{ __app_env_cluster.coordinator.host | default(inventory_hostname) }}"
+  delegate_to: "{{ __citus_check.coordinator.host | default(inventory_hostname) }}"
   run_once: true
-  # the .env of a cache is written also while the database is down
+  # The file is written even while the database is down.
   failed_when: false
   ignore_unreachable: true
-  # any_errors_fatal would end the run all the same
+  # Without this, any_errors_fatal would stop the run.
   ignore_errors: true
-  when: __app_env_cluster != {}
+  when: __app_env_services.citus
 
-- name: Write | Take it from the present .env where the server does not answer
+- name: Read the database role from the current file if the server did not respond
   ansible.builtin.command:
-    argv: [grep, --quiet, "^DATABASE_URL=.*//{{ __app_env_cluster.roles[1] }}:", "{{ __app_env_file.path }}"]
+    argv: [grep, --quiet, "^DATABASE_URL=.*//{{ __citus_check.roles[1] }}:", "{{ __app_env_files[0].path }}"]
   register: __app_env_present
   changed_when: false
-  # that it is not there is an answer
+  # A missing file means the first role.
   failed_when: false
   check_mode: false
-  when: __app_env_cluster != {} and __app_env_login.role | default('') == ''
+  when: __app_env_services.citus and __app_env_login.role | default('') == ''
 
-- name: Write | Give the application a certificate
+- name: Provide a client certificate
   ansible.builtin.include_tasks:
     file: certificate.yml
     apply:
       tags: [app_env]
-  when: __app_env_shown != {}
+  when: __app_env_client != {}
 
-- name: Write | Write the .env
+- name: Write the .env file
   cistern.core.managed_files:
     files: "{{ __app_env_files }}"
   register: __app_env_written
 
-- name: Write | Restart the application
+- name: Restart the application
   ansible.builtin.command:
     cmd: "{{ 'systemctl restart ' ~ app_env_restart if app_env_restart is match('[\\w@.:-]+\\.service$') else app_env_restart }}"
   register: __app_env_restarted
   changed_when: true
-  # while one starts the others answer
+  # The other hosts keep serving while one restarts.
   throttle: 1
-  # a rotation that was interrupted may have written it before
+  # An interrupted rotation may already have written the file.
   when: >-
     app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.why | default('') != ''
                                or redis_rotate is defined or citus_rotate is defined)

@@ -1,17 +1,16 @@
 ---
-# The verb of playbooks/cache_invalidate.yml. Each instance is asked at once; the primary among them drops the keys, in a cluster
-# each primary those of its slots.
+# Runs on all instances at once. Only primaries delete keys; in Redis Cluster, each deletes those of its slots.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Invalidate | Lock the deployment
+- name: Lock the deployment for a flush
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __cache_lock_target: "{{ flush | default('') }}"
+    __cache_locks: "{{ lookup('cistern.core.spec', 'cache.flush_locks') }}"
 
-- name: Invalidate | Drop the keys at the primary
+- name: Delete the keys on the primaries
   cistern.core.cache_invalidate:
     policies: "{{ __cache_check.policies }}"
     instances: "{{ __cache_check.instances }}"
@@ -19,10 +18,10 @@
   register: __cache_invalidated
   tags: [cache, cache_invalidate]
 
-- name: Invalidate | Fail where keys may have stayed
+- name: Fail if stale keys may remain
   ansible.builtin.assert:
-    that: __cache_invalidate_left == ''
-    fail_msg: "{{ __cache_invalidate_left }}"
+    that: __cache_invalidate_problem == ''
+    fail_msg: "{{ __cache_invalidate_problem }}"
     quiet: true
   run_once: true
   tags: [cache, cache_invalidate]

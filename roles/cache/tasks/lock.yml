@@ -1,10 +1,10 @@
 ---
-# Locks the Redis deployment __cache_lock_target until ansible-playbook exits. See docs/locking.md.
+# Locks a Redis deployment, on the candidate hosts in __cache_locks, until ansible-playbook exits. See docs/locking.md.
 
-- name: Lock | Lock the deployment
+- name: Lock the deployment
   cistern.core.deployment_lock:
     name: "{{ __cache_lock.name }}"
-  loop: "{{ __cache_check.members | cistern.core.lock_candidates('redis', [__cache_lock_target]) }}"
+  loop: "{{ __cache_locks }}"
   loop_control:
     loop_var: __cache_lock
     label: "{{ __cache_lock.name }}"

@@ -1,16 +1,44 @@
 ---
-# What a deployment caches, validated; and what its hosts do for it by themselves. What a name means is in vars/main/.
-
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-# it costs no worker, where each task that is skipped costs one a host
-- name: Leave where a host does nothing for the cache
-  ansible.builtin.meta: end_role
-  when: not __cache_is_needed
+- name: Install the cache services
   tags: [cache, cache_install]
+  block:
+    # Unlike a skipped task, a meta task starts no worker process.
+    - name: Skip hosts without key families
+      ansible.builtin.meta: end_role
+      when: not lookup('cistern.core.spec', 'cache.is_needed')
 
-- name: Install cache programs and units
-  ansible.builtin.import_tasks: install.yml
-  tags: [cache, cache_install]
+    - name: Install the cache programs and units
+      cistern.core.systemd_units:
+        service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
+      register: __cache_installed
+
+    - name: Skip hosts that need no packages or data files
+      ansible.builtin.meta: end_role
+      when: __cache_installed.missing == [] and __cache_data_files.files == []
+
+    - name: Install the Python libraries
+      ansible.builtin.apt:
+        name: "{{ __cache_installed.missing }}"
+        state: present
+        install_recommends: false
+        update_cache: true
+        # Package lists up to an hour old are sufficient if they contain the packages.
+        cache_valid_time: "{{ 3600 if __cache_installed.unseen == '' else 0 }}"
+        lock_timeout: 600
+      when: __cache_installed.missing != [] and (not ansible_check_mode or __cache_installed.unseen == '')
+
+    - name: Warn that package versions are unknown in check mode
+      ansible.builtin.debug:
+        msg: "[APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}:
+          the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.unseen }}"
+      when: ansible_check_mode and __cache_installed.unseen != ''
+
+    - name: Copy the data files for cache warming
+      cistern.core.cache_warm_files:
+        folder: "{{ __cache_data_files.folder }}"
+        files: "{{ __cache_data_files.files }}"
+      when: __cache_data_files.files != []

@@ -1,56 +1,54 @@
 ---
-# The verb of playbooks/cache_warm.yml. Every instance of the deployment is asked at once; the primary among them is filled,
-# in a cluster each primary with the keys of its slots.
+# Runs on all instances at once. Only primaries are warmed; in Redis Cluster, each with the keys of its slots.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Warm | Validate the request
+- name: Validate the request
   ansible.builtin.assert:
-    that: __cache_request.errors == []
-    fail_msg: "{{ __cache_request.errors | join('\n') }}. No host was touched."
+    that: __cache_warm_request.errors == []
+    fail_msg: "{{ __cache_warm_request.errors | join('\n') }}. No host was touched."
     quiet: true
   run_once: true
   tags: [always]
 
-- name: Warm | Lock the deployment
+- name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
-    __cache_lock_target: "{{ __cache_request.deployment }}"
+    __cache_locks: "{{ __cache_warm_request.locks }}"
   when: not cache_warm_stop | default(false) | bool
 
-- name: Warm | Copy the files that families are filled from
+- name: Copy the data files for cache warming
   cistern.core.cache_warm_files:
-    folder: "{{ __cache_warm_data }}"
-    files: "{{ __cache_warm_from_files }}"
-  when: __cache_is_requested and __cache_request.families | cistern.core.cache_warm_files != []
+    folder: "{{ __cache_data_files.folder }}"
+    files: "{{ __cache_data_files.files }}"
+  when: __cache_warm_request.applies and __cache_warm_request.files != {}
   tags: [cache, cache_warm]
 
-- name: Warm | Fill the families at the primary
+- name: Warm the cache on the primaries
   cistern.core.cache_warm:
-    deployment: "{{ __cache_request.deployment }}"
-    name: "{{ __cache_name }}"
-    host: "{{ __cache_instance.addresses | first }}"
-    port: "{{ __cache_instance.port }}"
+    deployment: "{{ __cache_warm_request.deployment }}"
+    name: "{{ __cache_warm_connection.name }}"
+    host: "{{ __cache_warm_connection.host }}"
+    port: "{{ __cache_warm_connection.port }}"
     password: "{{ redis_password }}"
-    families: "{{ __cache_request.families }}"
-    files: "{{ __cache_request.families | cistern.core.cache_warm_files | items2dict('family', 'file') }}"
-    database: >-
-      {{ dict(__cache_warm_database, password=cache_warm_password, ca=__cache_warm_ca) if __cache_warm_database else {} }}
-    data_dir: "{{ __cache_warm_data }}"
+    families: "{{ __cache_warm_request.families }}"
+    files: "{{ __cache_warm_request.files }}"
+    database: "{{ __cache_warm_connection.database }}"
+    data_dir: "{{ __cache_data_files.folder }}"
     rate: "{{ cache_warm_rate }}"
     memory: "{{ cache_warm_memory }}"
     seconds: "{{ cache_warm_seconds }}"
     stop: "{{ cache_warm_stop | default(false) }}"
   register: __cache_warmed
-  when: __cache_is_requested
+  when: __cache_warm_request.applies
   tags: [cache, cache_warm]
 
-- name: Warm | Fail where there was no primary
+- name: Fail if a primary did not respond
   ansible.builtin.assert:
-    that: __cache_warm_without == ''
-    fail_msg: "{{ __cache_warm_left }}"
+    that: __cache_warm_problem == ''
+    fail_msg: "{{ __cache_warm_problem }}"
     quiet: true
   run_once: true
   tags: [cache, cache_warm]

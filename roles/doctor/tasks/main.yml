@@ -1,11 +1,46 @@
 ---
-# Read-only: what the inventory says, what the hosts say, what is wrong with it. What a name means is in vars/main.yml.
+# No task changes a host.
 
-- name: Validate the inventory
-  ansible.builtin.import_tasks: check.yml
+- name: Validate the doctor's variables
+  cistern.core.doctor_check:
+    thresholds: "{{ __doctor_thresholds }}"
+  run_once: true
+  check_mode: false
 
-- name: Look at the hosts
-  ansible.builtin.import_tasks: probe.yml
+- name: Validate the Redis variables
+  cistern.core.redis_check:
+  register: __redis_check
+  run_once: true
+  check_mode: false
+  when: __doctor_services.redis
 
-- name: Judge, and report
-  ansible.builtin.import_tasks: judge.yml
+- name: Validate the Citus variables
+  cistern.core.citus_check:
+  register: __citus_check
+  run_once: true
+  check_mode: false
+  when: __doctor_services.citus
+
+# An unreachable or slow host is reported as a finding and does not fail the play.
+- name: Inspect the hosts
+  cistern.core.doctor_probe:
+  register: __doctor_probed
+  timeout: "{{ doctor_seconds }}"
+  ignore_unreachable: true
+  failed_when: false
+  check_mode: false
+
+- name: Report the findings
+  cistern.core.doctor:
+    thresholds: "{{ __doctor_thresholds | combine(doctor_thresholds) }}"
+    json: "{{ doctor_json }}"
+  register: __doctor_judged
+  run_once: true
+  check_mode: false
+
+- name: Fail on critical findings, or on warnings in strict mode
+  ansible.builtin.assert:
+    that: __doctor_judged.counts.critical == 0 and not (doctor_strict | bool and __doctor_judged.counts.warning > 0)
+    fail_msg: "[DOCTOR_CHECK_FAILED] {{ __doctor_judged.summary }}"
+    quiet: true
+  run_once: true

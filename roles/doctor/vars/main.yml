@@ -1,12 +1,8 @@
 ---
-# What the role derives from its variables. Tasks read these names and decide nothing themselves.
+# Derived values. See plugins/plugin_utils/doctor/model.py.
+__doctor_services: "{{ lookup('cistern.core.spec', 'doctor.services') }}"
 
-# -- what the checks found, as far as the inventory has Redis and Citus
-__doctor_deployments: "{{ __redis_check.deployments | default({}) }}"
-__doctor_sentinels: "{{ __redis_check.sentinels | default({}) }}"
-__doctor_cluster: "{{ __citus_check if __citus_check.nodes is defined else {} }}"
-
-# -- where a value begins to be a finding; the unit is in the name, a share is a part of one
+# The default thresholds of the findings. Each name ends in its unit; a share is a fraction of 1.
 __doctor_thresholds:
   # used_memory of maxmemory
   memory_share: 0.9

@@ -10,13 +10,12 @@ import sys
 from pathlib import Path
 
 import dotenv
+import local_role
 import psycopg
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.filter.env import FilterModule
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file, given
 from env_values import VALUES
 from messages import Message, codes_in, messages_in, raises
 
@@ -141,7 +140,7 @@ def test_bash_refuses_what_belongs_to_it(tmp_path):
 
 
 def inventory(mode="standalone", **own):
-    """Return the arguments of app_env.file for app1: a deployment `cache` of redis1, redis2 and redis3."""
+    """Return the arguments of build() for app1: a deployment `cache` of redis1, redis2 and redis3."""
     names = ["redis1", "redis2", "redis3"]
     nodes = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number, name in enumerate(names, 1)]
     deployment = {"name": "cache", "mode": mode, "initial_primary": "redis2", "nodes": nodes, "sentinels": []}
@@ -161,20 +160,28 @@ def inventory(mode="standalone", **own):
     return "app1", hostvars, {"cache": deployment}, BASELINE
 
 
+def build(host, hosts, *arguments, **options):
+    return env_file.file(host, local_role.resolve("app_env", host, hosts).inventory, *arguments, **options)
+
+
+def find_errors(names, hosts, *arguments, **options):
+    return env_file.errors(names, local_role.resolve("app_env", names[0], hosts).inventory, *arguments, **options)
+
+
 def values(*arguments):
-    return app_env.file(*arguments)["values"]
+    return build(*arguments)["values"]
 
 
 def refused(arguments):
     host, *others = arguments
-    with pytest.raises(app_env.Wrong) as wrong:
-        app_env.file(host, *others)
-    assert app_env.errors([host], *others) == [f"{text} [{host}]" for text in wrong.value.args]
+    with pytest.raises(env_file.Wrong) as wrong:
+        build(host, *others)
+    assert find_errors([host], *others) == [f"{text} [{host}]" for text in wrong.value.args]
     return list(wrong.value.args)
 
 
 def test_standalone():
-    file = app_env.file(*inventory())
+    file = build(*inventory())
     url, password = "redis://10.0.0.1:6379/0", "it's sixteen letters"
     assert file.pop("values") == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
     assert file == {"path": "/srv/app/.env", "owner": "root", "group": "root", "notes": [], "ca": "", "policy": {}}
@@ -182,7 +189,7 @@ def test_standalone():
 
 @pytest.mark.parametrize("primary, url, replicas", [(None, "2", "13"), ("redis3", "3", "12")])
 def test_replication(primary, url, replicas):
-    file = app_env.file(*inventory("replication", app_env_primary=primary))
+    file = build(*inventory("replication", app_env_primary=primary))
     assert file["values"]["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
     assert file["values"]["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
     assert "app_env_primary" in " ".join(file["notes"])
@@ -223,7 +230,7 @@ def test_cluster():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
     assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
-    assert "cart:{7}:items" in " ".join(app_env.file(*arguments)["notes"])
+    assert "cart:{7}:items" in " ".join(build(*arguments)["notes"])
     assert refused(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
     assert refused(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
 
@@ -248,7 +255,7 @@ def test_who_is_known_by_a_certificate_has_no_password():
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "rules": "+get"}]
     assert refused(arguments) == [Message("APP_REDIS_USER_NO_CREDENTIALS", "cart")]
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
-    file = app_env.file(*arguments)
+    file = build(*arguments)
     # a client that has a name would send it, with an empty password
     assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file["values"]}
     assert file["values"]["REDIS_TLS_CERT"].endswith("/application.crt")
@@ -285,15 +292,15 @@ POLICIES = {"cache": {"ttls": {"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60}}}
 
 
 def test_times_to_live_are_those_of_the_policy():
-    found = app_env.file(*inventory(), policies=POLICIES)["values"]
+    found = build(*inventory(), policies=POLICIES)["values"]
     assert (found["CACHE_USER_TTL"], found["CACHE_NEWS_TTL"]) == (900, 60)
-    other = app_env.file(*inventory(), policies={"sessions": POLICIES["cache"]})["values"]
+    other = build(*inventory(), policies={"sessions": POLICIES["cache"]})["values"]
     assert "CACHE_USER_TTL" not in other, "those of another deployment"
 
 
 def test_a_time_to_live_is_written_in_one_place():
     host, *others = inventory(app_env={"CACHE_USER_TTL": 5})
-    [told] = app_env.errors([host], *others, policies=POLICIES)
+    [told] = find_errors([host], *others, policies=POLICIES)
     assert told == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
 
 
@@ -301,7 +308,7 @@ def test_key_families_are_in_a_file_beside_it():
     family = {"key": "news:{id}", "ttl": 60, "jitter": 0, "type": "string", "description": "", "invalidated_by": {}}
     warmed = {**family, "ttl_name": None, "warm": {"sql": "SELECT 1"}}
     policy = {"deployment": "cache", "ttls": {}, "events": {"a": ["id"]}, "families": {"news": warmed}}
-    file = app_env.file(*inventory(), policies={"cache": policy})
+    file = build(*inventory(), policies={"cache": policy})
     assert file["values"]["CACHE_POLICY"] == file["policy"]["path"] == "/srv/app/cache-policy.json"
     content = json.loads(file["policy"]["content"])
     assert (content["deployment"], content["events"]) == ("cache", {"a": ["id"]})
@@ -362,7 +369,7 @@ def test_sentinels_know_the_primary():
 def test_the_same_sentence_of_two_hosts_stands_once():
     _host, hostvars, *others = inventory(app_env_path="x")
     hostvars["app2"] = hostvars["app1"]
-    [told] = app_env.errors(["app1", "app2"], hostvars, *others)
+    [told] = find_errors(["app1", "app2"], hostvars, *others)
     assert told.endswith("[app1, app2]")
 
 
@@ -370,7 +377,7 @@ def test_two_applications_of_a_machine_do_not_write_one_file():
     _host, hostvars, *others = inventory()
     hostvars["app1"]["ansible_host"] = "10.0.0.9"
     hostvars["app2"] = dict(hostvars["app1"])
-    assert app_env.errors(["app1", "app2"], hostvars, *others) == [
+    assert find_errors(["app1", "app2"], hostvars, *others) == [
         Message("APP_ENV_PATH_CONFLICT", "app_env_path", "/srv/app/.env", "10.0.0.9", "[app1, app2]")
     ]
 
@@ -380,24 +387,17 @@ def test_a_machine_is_an_address_and_its_port(port, same):
     """Where no port is written it is that of SSH."""
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "ansible_port": port}
-    assert bool(app_env.errors(["app1", "app2"], hostvars, *others)) is same
+    assert bool(find_errors(["app1", "app2"], hostvars, *others)) is same
 
 
 def test_two_files_of_a_machine_are_no_error():
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "app_env_path": "/srv/other/.env"}
     hostvars["app3"] = {**hostvars["app1"], "ansible_host": "10.0.0.8"}
-    assert app_env.errors(["app1", "app2", "app3"], hostvars, *others) == []
+    assert find_errors(["app1", "app2", "app3"], hostvars, *others) == []
     hostvars["app2"]["app_env_path"] = "/srv/./app/.env"
-    [told] = app_env.errors(["app1", "app2", "app3"], hostvars, *others)
+    [told] = find_errors(["app1", "app2", "app3"], hostvars, *others)
     assert told.endswith("[app1, app2]")
-
-
-def test_filters_are_what_a_playbook_asks_for():
-    filters, (host, *others) = FilterModule().filters(), inventory(app_env_path="x")
-    assert filters["app_env_errors"]([host], *others) == app_env.errors([host], *others) != []
-    assert filters["app_env_file"](*inventory()) == app_env.file(*inventory())
-    assert filters["env_lines"]({"A": 1}) == ["A=1"]
 
 
 # -- the playbook
@@ -409,7 +409,7 @@ def play(folder, groups, *options, name="app_env"):
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
     surroundings = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    command.append(ROOT / f"playbooks/{name}.yml")
+    command.append(ROOT / "playbooks" / f"{name}.yml")
     done = subprocess.run(command, cwd=ROOT, env=surroundings, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout + done.stderr
 
@@ -484,7 +484,7 @@ CLUSTER = {"coordinator": COORDINATOR, "nodes": [COORDINATOR], "database": "chat
 def test_the_database(mode, options, ca):
     host, hostvars, deployments, baseline = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
-    file = app_env.file(host, hostvars, deployments, baseline, CLUSTER)
+    file = build(host, hostvars, deployments, baseline, CLUSTER)
     secret = "it%27s%3A%20sixteen%2F%40%20lett%3Frs%20%23"
     assert file["values"]["DATABASE_URL"] == f"postgresql://chat_app:{secret}@10.0.0.9:5432/chat{options}"
     assert file["ca"] == ca and file["values"]["REDIS_URL"]
@@ -494,7 +494,7 @@ def test_the_database(mode, options, ca):
 def test_a_database_alone():
     host, hostvars, _deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
-    values = app_env.file(host, hostvars, {}, baseline, CLUSTER)["values"]
+    values = build(host, hostvars, {}, baseline, CLUSTER)["values"]
     assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://chat_app:")
 
 
@@ -502,14 +502,16 @@ def test_an_application_beside_a_node_is_refused():
     """Seen on hosts: `connection requires a valid client certificate`."""
     host, hostvars, deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
-    with raises(app_env.Wrong, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
-        app_env.file(host, hostvars, deployments, baseline, CLUSTER)
+    with raises(env_file.Wrong, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
+        build(host, hostvars, deployments, baseline, CLUSTER)
 
 
 def test_a_mode_without_tls_is_refused():
     host, hostvars, deployments, baseline = inventory(app_env_database_sslmode="prefer")
-    with raises(app_env.Wrong, "VAR_INVALID_CHOICE", "app_env_database_sslmode", "require", "verify-ca", "verify-full"):
-        app_env.file(host, hostvars, deployments, baseline, CLUSTER)
+    with raises(
+        env_file.Wrong, "VAR_INVALID_CHOICE", "app_env_database_sslmode", "require", "verify-ca", "verify-full"
+    ):
+        build(host, hostvars, deployments, baseline, CLUSTER)
 
 
 def test_a_mistake_is_told_with_its_line_and_nothing_is_written(tmp_path):
@@ -522,13 +524,13 @@ def test_a_mistake_is_told_with_its_line_and_nothing_is_written(tmp_path):
 
 def test_the_baseline_of_an_application_rides_out_a_failover():
     """Who waits for a primary that is gone gets a timeout, and the new one at the next try."""
-    baseline = role_files.derived("app_env")["__app_env_baseline"]
+    baseline = env_file.BASELINE
     assert baseline["REDIS_RETRY_ON_TIMEOUT"] is True and baseline["CACHE_ENABLED"] is True
 
 
 def test_the_baseline_of_an_application_is_the_guides():
     baseline = {"REDIS_MAX_CONNECTIONS": 20, "REDIS_RETRY_ON_TIMEOUT": True, "CACHE_ENABLED": True}
-    assert role_files.derived("app_env")["__app_env_baseline"] == baseline
+    assert baseline == env_file.BASELINE
 
 
 @pytest.mark.parametrize(
@@ -548,10 +550,18 @@ def test_the_baseline_of_an_application_is_the_guides():
     ],
 )
 def test_who_has_got_the_new_password(results, deployments, missing, restarted):
-    uses = {"a": "cache", "b": "sessions"}
-    hostvars = {
-        host: {"app_env_deployment": uses[host], **({"__app_env_restarted": result} if result else {})}
-        for host, result in results.items()
-    }
-    given = FilterModule().filters()["app_env_given"](results, hostvars, deployments)
-    assert given == {"missing": missing, "restarted": restarted}
+    hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
+    registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
+    variables = local_role.resolve("", "a", hosts, {"app": list(results)}, registers)
+    assert given.check_delivery(variables.inventory, deployments) == {"missing": missing, "restarted": restarted}
+
+
+def test_role_uses_play_variables_and_needs_no_app_group(tmp_path):
+    inventory = groups(tmp_path)
+    inventory["web"] = inventory.pop("app")
+    role = {"role": "cistern.core.app_env", "vars": {"app_env": {"FROM_PLAY": "{{ inventory_hostname }}"}}}
+    (tmp_path / "own.yml").write_text(yaml.safe_dump([{"hosts": "web", "gather_facts": False, "roles": [role]}]))
+    code, output = play(tmp_path, inventory, name=tmp_path / "own")
+    assert code == 0, output
+    found = dotenv.dotenv_values(tmp_path / "srv/.env")
+    assert (found["FROM_PLAY"], found["REDIS_URL"]) == ("app1", "redis://10.0.0.1:6379/0")

@@ -1,12 +1,17 @@
 """What keeps a host from running the example application, and what a release is."""
 
+import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.filter.programs import program_release
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.example import errors
+from ansible_collections.cistern.core.plugins.plugin_utils.app_example.model import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import program_release
 from messages import Message
 
 GROUPS = {"redis": ["cache1"], "citus_coordinator": ["db1"]}
 RIGHT = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY": "sixteen letters."}}
+
+
+def errors(names, hosts, groups):
+    return SPECS["errors"](local_role.resolve("app_example", names[0], hosts, {**groups, "app": names}))
 
 
 @pytest.mark.parametrize(

@@ -1,18 +1,20 @@
 """What the check says of key families: each file of cases/cache/policy is one case.
 
 `says` are the variables of a deployment, or `hosts` those of each of its hosts; `errors` are codes and values, in
-order; `cluster` is the Citus of the inventory. What the role makes of a policy is asked of its own variables.
+order; `cluster` is the Citus of the inventory. The last tests cover the role's model.
 """
 
 from pathlib import Path
 
+import local_role
 import pytest
-import role_vars
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import model
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from case_files import Cases
-from messages import expected
+from messages import codes_in, expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
@@ -97,57 +99,103 @@ def test_where_queries_go(own, cluster, found):
 # -- what the role makes of it
 
 FILE, QUERY = {"file": "/srv/warm/a.jsonl"}, {"sql": "SELECT 1 AS id, 2 AS value"}
+PRIMARY = {"role": "primary", "slots": ["0-16383"]}
 
 
-def means(name, *warms, **variables):
-    """What a variable of the role means on a host whose families are filled so."""
+def derive(part, *warms, ca=__file__, groups=None, **variables):
+    """Return a part of the model for a host that has one family per value of `warm`."""
     families = {
         f"f{n}": {"key": f"f{n}:{{id}}", "type": "string", "ttl": 60, "warm": warm} for n, warm in enumerate(warms)
     }
     place = {"deployment": "cache", "name": "", "addresses": ["127.0.0.1"], "port": 6379}
-    known = {
-        "groups": {},
-        "inventory_hostname": "a",
-        "redis_deployment": "cache",
-        "role_path": str(ROOT / "roles/cache"),
+    registers = {
         "__redis_observed": {"facts": {"programs": []}},
         "__cache_check": {
             "policies": {"cache": {"deployment": "cache", "families": families}},
             "instances": {"a": {**place, "at": {"address": "192.0.2.1", "port": 6379}}},
-            # any file that is there
-            "databases": {"a": {"host": "db1", "sslrootcert": __file__}},
+            "databases": {"a": {"host": "db1", "sslrootcert": ca}},
         },
-        **variables,
     }
-    return role_vars.means("cache", name, known)
+    groups = {"redis": ["a"], **(groups or {})}
+    return model.SPECS[part](local_role.resolve("cache", "a", {"a": {}}, groups, {"a": registers}, **variables))
 
 
-def test_numbers_of_the_command_line_are_numbers_to_the_programs():
-    told = {"cache_warm_rate": "5000", "cache_warm_memory": "0.8", "cache_warm_query_seconds": "60"}
-    job = means("__cache_warm_job", {**QUERY, "every": "1h"}, **told)
+def find_file(units, suffix):
+    return next(file for file in units["files"] if file["path"].endswith(suffix))
+
+
+def test_converts_numbers_from_the_command_line():
+    given = {"cache_warm_rate": "5000", "cache_warm_memory": "0.8", "cache_warm_query_seconds": "60"}
+    job = find_file(derive("units", {**QUERY, "every": "1h"}, **given), "cache-warm-redis.json")["vars"]["job"]
     assert (job["rate"], job["memory"], job["database"]["seconds"]) == (5000, 0.8, 60)
-    assert means("__cache_metrics_job", None, cache_metrics_rate="100")["rate"] == 100
+
+
+def test_metrics_job_lists_the_nodes_and_only_the_keys_that_a_scan_needs():
+    units = derive("units", QUERY, groups={"monitoring": ["m"]}, cistern_monitoring=True, cache_metrics_rate="100")
+    job = find_file(units, "cache-metrics-redis.json")["vars"]["job"]
+    assert job["rate"] == 100 and job["nodes"] == [{"host": "a", "address": "192.0.2.1", "port": 6379}]
+    assert job["policy"] == {"deployment": "cache", "families": {"f0": {"key": "f0:{id}", "type": "string", "ttl": 60}}}
+    assert find_file(derive("units", QUERY), "cache-metrics-redis.json")["absent"]
+
+
+@pytest.mark.parametrize(("warms", "needed"), [((), False), ((None,), True), ((QUERY,), True), ((FILE,), True)])
+def test_role_runs_on_hosts_with_any_family(warms, needed):
+    assert derive("is_needed", *warms) is needed
+
+
+def test_copies_the_data_files_of_all_families():
+    files = derive("data_files", {**FILE, "every": "1h"}, FILE, QUERY)["files"]
+    assert files == [{"family": name, **FILE} for name in ("f0", "f1")]
+    assert any("jsonl" in path for path in derive("units", QUERY)["sweep"])
+    assert not any("jsonl" in path for path in derive("units", QUERY, FILE)["sweep"])
 
 
 @pytest.mark.parametrize(
-    ("warms", "needed"),
-    # what the verbs need is there for any family
-    [((), False), ((None,), True), ((QUERY,), True), ((FILE,), True), (({**FILE, "every": "1h"},), True)],
+    ("warm", "units", "has_database"),
+    [
+        (QUERY, [], True),
+        ({**FILE, "every": "5min"}, ["cistern-cache-warm-redis@f0.timer"], False),
+        ({**FILE, "after": ["restart"]}, ["cistern-cache-watch-redis.service"], False),
+    ],
 )
-def test_the_host_is_asked_where_the_verb_needs_something_there(warms, needed):
-    assert means("__cache_is_needed", *warms) == needed
+def test_installs_units_only_for_automatic_warming(warm, units, has_database):
+    found = derive("units", warm, None)
+    assert [unit["name"] for unit in found["units"] if not unit.get("absent")] == units
+    assert ("python3-psycopg2" in found["packages"]) is has_database
+    job = find_file(found, "cache-warm-redis.json")
+    assert job["absent"] is (not units)
+    if units:
+        paths = [family["warm"]["path"] for family in job["vars"]["job"]["families"].values()]
+        assert paths == ["/var/lib/cistern/cache-warm-data/redis/f0.jsonl"]
 
 
-def test_a_host_has_the_files_of_all_families():
-    assert [each["family"] for each in means("__cache_warm_from_files", {**FILE, "every": "1h"}, FILE, QUERY)] == [
-        "f0",
-        "f1",
-    ]
-    assert any("jsonl" in path for path in means("__cache_sweep", QUERY))
-    assert not any("jsonl" in path for path in means("__cache_sweep", QUERY, FILE))
+def test_changed_credentials_restart_the_watcher():
+    units = derive("units", {**QUERY, "after": ["restart"]})
+    read = {file["path"] for file in units["files"] if "/etc/cistern/cache-warm" in file["path"]}
+    assert len(read) == 3 and read <= set(units["units"][0]["files"])
 
 
-def test_a_new_certificate_of_the_ca_restarts_the_watcher():
-    files = means("__cache_warm_files", {**QUERY, "after": ["restart"]})
-    read = {each["path"] for each in files if "/etc/cistern/" in each["path"]}
-    assert len(read) == 3 and read <= set(means("__cache_warm_units", {**QUERY, "after": ["restart"]})[0]["files"])
+def test_missing_database_ca_is_an_error_only_when_applying():
+    """The Citus CA does not exist until site.yml has applied the Citus role once."""
+    warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"
+    assert derive("observation", warm, ca=ca)["due"] == {"cache": {"has_files": False}}
+    assert derive("units", warm, ca=ca, ansible_check_mode=True)
+    with pytest.raises(AnsibleError, match="missing/ca.crt"):
+        derive("units", warm, ca=ca)
+
+
+@pytest.mark.parametrize(
+    ("part", "register", "results", "codes"),
+    [
+        ("warm_problem", "__cache_warmed", [{"slots": ["0-16383"]}, {"slots": []}], []),
+        ("warm_problem", "__cache_warmed", [{"failed": True}, {"slots": []}], []),
+        ("warm_problem", "__cache_warmed", [{"skipped": True}, {"slots": ["0-99"]}], ["CACHE_NO_PRIMARY"]),
+        ("invalidate_problem", "__cache_invalidated", [{"role": "replica"}, {"failed": True}], ["CACHE_NO_PRIMARY"]),
+        ("invalidate_problem", "__cache_invalidated", [{**PRIMARY, "moved": False}], []),
+        ("invalidate_problem", "__cache_invalidated", [{**PRIMARY, "moved": True}], ["CACHE_SLOTS_MOVED"]),
+    ],
+)
+def test_reports_slots_that_an_operation_missed(part, register, results, codes):
+    registers = {f"h{n}": {register: result} for n, result in enumerate(results)}
+    variables = local_role.resolve("cache", "h0", {host: {} for host in registers}, {}, registers)
+    assert list(codes_in(model.SPECS[part](variables))) == codes

@@ -17,8 +17,6 @@ from pathlib import Path
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.filter.cache_report import cache_nodes, cache_outline
-from ansible_collections.cistern.core.plugins.filter.programs import program_files
 from ansible_collections.cistern.core.plugins.module_utils.cache import key_names as names
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import metrics, walk
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
@@ -31,6 +29,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatti
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import program_files
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, raises
@@ -442,15 +441,6 @@ def test_the_instances_of_a_deployment_are_where_others_reach_them():
     at = {"address": "10.0.0.1", "port": 6379}
     instances = {"a": {"deployment": "cache", "at": at}, "b": {"deployment": "sessions", "at": {**at, "port": 6380}}}
     assert cache_members.nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
-
-
-def test_a_program_is_told_of_its_families_what_a_walk_needs():
-    outline = {"deployment": "cache", "families": {"a": {"key": "a:{id}", "type": "string", "ttl": 9}}}
-    policy = {**outline, "families": {"a": {**outline["families"]["a"], "description": "x", "warm": None}}}
-    assert cache_outline(policy) == outline
-    assert cache_outline({}) == {"deployment": "", "families": {}}
-    at = {"address": "10.0.0.1", "port": 6379}
-    assert cache_nodes({"a": {"deployment": "cache", "at": at}}, "cache") == [{"host": "a", **at}]
 
 
 # -- facts

@@ -9,7 +9,6 @@ from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.action import cache_warm as cache_warm_action
-from ansible_collections.cistern.core.plugins.filter import cache_warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint, sources, watch
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import commands as values
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as cache_warm_report
@@ -20,6 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import wor
 from ansible_collections.cistern.core.plugins.module_utils.redis import resp
 from ansible_collections.cistern.core.plugins.module_utils.redis.resp import packed
 from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, rights
 from messages import Message, raises
 
 
@@ -716,7 +716,7 @@ def policies(**more):
 
 
 def test_one_deployment_needs_no_name():
-    request = cache_warm.cache_warm_request(policies(), "", "")
+    request = deployments.resolve_warm_request(policies(), "", "")
     assert (request["deployment"], list(request["families"]), request["errors"]) == ("cache", ["user_profile"], [])
 
 
@@ -728,57 +728,31 @@ def test_one_deployment_needs_no_name():
     ],
 )
 def test_a_wrong_request_is_told(deployment, names, why):
-    assert cache_warm.cache_warm_request(policies(), deployment, names)["errors"] == [why]
+    assert deployments.resolve_warm_request(policies(), deployment, names)["errors"] == [why]
 
 
 def test_where_nothing_is_warmed_it_is_told():
-    request = cache_warm.cache_warm_request({"sessions": policies()["sessions"]}, "", "")
+    request = deployments.resolve_warm_request({"sessions": policies()["sessions"]}, "", "")
     assert (request["deployment"], request["families"]) == ("", {})
     assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
 
 
 def test_an_operator_names_families_by_commas():
     families = {name: family(warm={"sql": "x"}) for name in ("a", "b", "c")}
-    request = cache_warm.cache_warm_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
+    request = deployments.resolve_warm_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
     assert list(request["families"]) == ["b", "a"]
     assert request["errors"] == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
 
 
-def test_how_families_are_filled():
-    by_query, by_timer = family(warm={"sql": "x"}), family(warm={"file": "/a.jsonl", "every": "5min"})
-    by_event = family(warm={"file": "/b.jsonl", "after": ["restart"]})
-    declared = {"query": by_query, "timer": by_timer, "event": by_event, "none": family(warm=None)}
-    warmed = cache_warm.cache_warmed(declared)
-    assert list(warmed) == ["query", "timer", "event"]
-    assert cache_warm.cache_warmed(declared, "/data")["timer"]["warm"]["path"] == "/data/timer.jsonl"
-    assert list(cache_warm.cache_by_itself(warmed)) == ["timer", "event"]
-    assert cache_warm.cache_warm_files(warmed) == [
-        {"family": "timer", "file": "/a.jsonl"},
-        {"family": "event", "file": "/b.jsonl"},
-    ]
-    for name, has_query, watched in (("query", True, False), ("timer", False, False), ("event", False, True)):
-        assert cache_warm.cache_warm_has_queries({name: warmed[name]}) is has_query
-        assert cache_warm.cache_warm_watched({name: warmed[name]}) is watched
-    assert cache_warm.cache_warm_timers(warmed, {"path": "/etc/cache-FAMILY.timer", "mode": "0644"}) == [
-        {
-            "path": "/etc/cache-timer.timer",
-            "mode": "0644",
-            "vars": {"__cache_timer": {"family": "timer", "every": "5min"}},
-        }
-    ]
-    unit = {"name": "cache-timer.timer", "files": ["/etc/cache-timer.timer"]}
-    assert cache_warm.cache_unit_of({"path": "/etc/cache-timer.timer"}) == unit
-
-
 def test_several_deployments_have_to_be_named():
-    told = cache_warm.cache_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
+    told = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
     assert told == [Message("CACHE_DEPLOYMENT_REQUIRED", "cache_warm", "cache, media")]
 
 
 def test_the_user_may_write_the_keys_of_its_families_alone():
-    rules = cache_warm.cache_warm_rules({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}})
+    rules = rights.of_warming({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
-    assert cache_warm.cache_warm_rules({}) == "" == cache_warm.cache_warm_rules(None)
+    assert rights.of_warming({}, False) == "" == rights.of_warming(None, False)
 
 
 def test_how_far_a_filling_is_told():

@@ -1,10 +1,14 @@
 """What keeps hosts from running the example application; the role app_env judges the rest of their variables."""
 
-from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.hostvars import Wrong, label_of, machine, read
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.schema import defaults
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files, validation
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
+    Wrong,
+    find_unknown,
+    label_of,
+    read,
+    read_own,
+    read_settings,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
 
 KEY = 16  # letters, as examples/chat/app/settings.py has it
@@ -12,21 +16,20 @@ KEY = 16  # letters, as examples/chat/app/settings.py has it
 HIDDEN = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 
 
-def errors(hosts, hostvars, groups):
-    """Return the errors of those hosts that run it; the same sentence of several hosts stands once."""
+def errors(hosts, inventory):
+    """Return the errors of the hosts that run the example. Identical errors are merged."""
     found: dict = {}
-    hosts = [host for host in hosts if boolean(hostvars[host].get("app_example"), strict=False)]
     for group, what in (("redis", "its cache"), ("citus_coordinator", "its database")):
-        if not groups.get(group):
+        if not inventory.groups[group]:
             found[f"[APP_GROUP_EMPTY] the group {group} has no host, and the example needs {what}"] = []
     for host in hosts:
         try:
-            sentences = list(_of(host, hostvars))
+            sentences = list(_of(host, inventory))
         except Wrong as wrong:
             sentences = [*wrong.args]
         for text in sentences:
             found.setdefault(text, []).append(host)
-    machines = [machine(host, hostvars) for host in hosts]
+    machines = [inventory.machine(host) for host in hosts]
     if len(machines) > len(set(machines)):
         twice = [host for host, at in zip(hosts, machines, strict=True) if machines.count(at) > 1]
         text = (
@@ -37,8 +40,8 @@ def errors(hosts, hostvars, groups):
     return [f"{text} [{', '.join(names)}]" if names else text for text, names in found.items()]
 
 
-def _of(host, hostvars):
-    own = {name: read(hostvars, host, name, default) for name, default in defaults().items()}
+def _of(host, inventory):
+    own = read_own(inventory, host)
     if own["app_env_owner"] in ("root", 0):
         where = label_of("app_env_owner", own["app_env_owner"])
         yield (
@@ -54,17 +57,15 @@ def _of(host, hostvars):
             f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {where}: the unit of the example sees neither homes nor /tmp; "
             "write another, such as /srv/app/.env"
         )
-    settings = own["app_env"] if isinstance(own["app_env"], dict) else {}
-    if len(str(settings.get("SESSION_KEY") or "")) < KEY:
+    settings, broken = read_settings(inventory, host)
+    settings = settings if isinstance(settings, dict) else {}
+    if "SESSION_KEY" not in broken and len(str(settings.get("SESSION_KEY") or "")) < KEY:
         where = label_of("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
         yield (
             f"[APP_SESSION_KEY_TOO_SHORT] {where}: write {KEY} letters or more, in a vault; "
             "tokens are signed with it, on each host with the same"
         )
-    known = role_files.options("app_example")
-    for written in hostvars[host]:
-        if written.startswith("app_example") and written not in known:
-            yield f"[VAR_UNKNOWN] {label_of(written, written)}: there is no such variable{did_you_mean(written, known)}"
-    port = read(hostvars, host, "app_example_port", known["app_example_port"]["default"])
+    yield from find_unknown(inventory[host], "app_example")
+    port = read(inventory, host, "app_example_port")
     if validation.integer(port, 0) not in range(1, 65536):
         yield f"[VAR_OUT_OF_RANGE] {label_of('app_example_port', port)}: must be a port from 1 to 65535, not {port!r}"

@@ -1,0 +1,72 @@
+"""Read the variables for an .env file from a hostvars.Inventory, and report unusable ones as Wrong."""
+
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
+from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import origin
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+
+
+class Wrong(ValueError):
+    """`args` contains one or more error messages for the operator."""
+
+
+def read(inventory, host, name, default=None):
+    """Return a variable of a host, or `default` if it is null or undefined."""
+    try:
+        value = inventory[host].get(name)
+    except AnsibleError as error:
+        raise Wrong(with_context(f"{name} of {host}", describe_template_error(error))) from error
+    return default if value is None else value
+
+
+def read_own(inventory, host):
+    """Return the app_env_* variables of a host. app_env is read separately, to report errors per key."""
+    options = role_files.options("app_env")
+    return {name: read(inventory, host, name, options[name]["default"]) for name in options if name != "app_env"}
+
+
+def read_settings(inventory, host):
+    """Return (app_env, {key: error}). Keys that cannot be evaluated are null in app_env."""
+    raw = inventory[host].select_defined("app_env").get("app_env")
+    if not isinstance(raw, dict):
+        return read(inventory, host, "app_env", {}), {}
+    values, errors = {}, {}
+    for key, value in raw.items():
+        try:
+            values |= inventory[host].evaluate({key: value})
+        except AnsibleError as error:
+            values[key], errors[key] = None, describe_template_error(error)
+    return values, errors
+
+
+def find_unknown(variables, role):
+    """Yield an error for each variable that starts with the role's name and is not one of its options."""
+    known = role_files.options(role)
+    for name in variables.select_defined(role):
+        if name not in known:
+            yield f"[VAR_UNKNOWN] {label_of(name, name)}: there is no such variable{did_you_mean(name, known)}"
+
+
+def describe_template_error(error):
+    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {str(error).splitlines()[0]}"
+
+
+def password(inventory, end, name, default=None):
+    value = read(inventory, end["host"], name, default)
+    problem = env.wrong_value(value)
+    if problem:
+        raise Wrong(with_context(f"{label_of(name, value)} of {end['host']}", problem))
+    return value
+
+
+def endpoint(end):
+    return str(Endpoint(end["address"], end["port"]))
+
+
+def label_of(name, *values):
+    """Return the name of a variable, with its file and line if they are known."""
+    where = origin(*values)
+    return f"{name} ({where})" if ":" in where else name

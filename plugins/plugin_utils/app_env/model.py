@@ -1,0 +1,133 @@
+"""The desired state of the app_env role on one application host."""
+
+import functools
+import os
+
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv, env_file
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
+    signing_authority,
+    trusted_authorities,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
+
+CERTIFICATE_DAYS = 397
+LONGEST_COMMON_NAME = 64
+
+
+class Client(Model):
+    """A host that uses the Redis deployments and the Citus cluster of the inventory without managing them."""
+
+    def describe_services(self):
+        """Return {redis, citus}: whether the inventory has hosts of each."""
+        return {service: bool(self.groups[service]) for service in ("redis", "citus")}
+
+    def get_check(self, service, register):
+        """Return the result of a service's check, or {} if the inventory has no hosts of the service."""
+        return self.require_result(register) if self.groups[service] else {}
+
+    @property
+    def deployments(self):
+        return self.get_check("redis", "__redis_check").get("deployments", {})
+
+    @property
+    def cluster(self):
+        return self.get_check("citus", "__citus_check")
+
+
+class Application(Client):
+    """The .env file, and the files that it refers to."""
+
+    @functools.cached_property
+    def _sources(self):
+        """The arguments of env_file.file() and env_file.errors() after the host."""
+        cluster = self.cluster
+        if cluster:
+            # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
+            uses_second = self.get_result("__app_env_present").get("rc") == 0
+            cluster = {
+                **cluster,
+                "role": self.get_result("__app_env_login").get("role") or cluster["roles"][uses_second],
+            }
+        policies = self.get_check("redis", "__cache_check").get("policies", {})
+        return self.inventory, self.deployments, env_file.BASELINE, cluster, policies
+
+    @functools.cached_property
+    def env(self):
+        return env_file.file(self.host, *self._sources)
+
+    @property
+    def coordinator(self):
+        """The HostVariables of the Citus coordinator."""
+        return self.inventory[self.cluster["coordinator"]["host"]]
+
+    @functools.cached_property
+    def tls_deployment(self):
+        """The application's Redis deployment if it connects with TLS, or {}."""
+        path = self.env["values"].get("REDIS_TLS_CA")
+        return self.deployments[os.path.basename(os.path.dirname(path))] if path else {}
+
+    @property
+    def redis_authority(self):
+        server = self.inventory[self.tls_deployment["nodes"][0]["host"]]
+        return {"dir": server["redis_ca_dir"], "passphrase": server["redis_ca_passphrase"]}
+
+    def find_errors(self):
+        """Return the errors of all application hosts."""
+        if not any(self.describe_services().values()):
+            return ["[APP_NO_DATA_SERVICES] The inventory has no Redis or Citus hosts for the .env file to refer to"]
+        return env_file.errors(self.groups["app"], *self._sources)
+
+    def find_missing_authorities(self):
+        """Return the paths of the CA certificates that the application needs and the controller lacks."""
+        directories = [self.redis_authority["dir"]] if self.tls_deployment else []
+        directories += [self.coordinator["citus_ca_dir"]] if self.env["ca"] else []
+        return [f"{directory}/ca.crt" for directory in directories if not os.path.isfile(f"{directory}/ca.crt")]
+
+    def describe_files(self):
+        """Return the files for managed_files. The first is the .env file."""
+        env = self.env
+        describe = functools.partial(managed_file, owner=env["owner"], group=env["group"])
+        text = {"notes": env["notes"], "lines": dotenv.lines(env["values"])}
+        files = [describe(env["path"], "0600", template="app.env.j2", vars=text, secret=True)]
+        if env["ca"]:
+            directory = self.coordinator["citus_ca_dir"]
+            files.append(describe(env["ca"], content=signing_authority(directory) + trusted_authorities(directory)))
+        if env["policy"]:
+            # Other users have no need to read the key names.
+            files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
+        if self.tls_deployment:
+            files += redis_certificates.shared(self.tls_deployment, self.redis_authority)
+        return files
+
+    def describe_certificate(self):
+        """Return {server, authority, issuer, rotate} for the client certificate, or {} if Redis requires none."""
+        values = self.env["values"]
+        if "REDIS_TLS_KEY" not in values:
+            return {}
+        server = {
+            "key": values["REDIS_TLS_KEY"],
+            "certificate": values["REDIS_TLS_CERT"],
+            "owner": self.env["owner"],
+            "names": [],
+            # Redis can authenticate a user by the common name.
+            "common_name": (self["app_env_redis_user"] or f"application of {self.host}")[:LONGEST_COMMON_NAME],
+            "days": CERTIFICATE_DAYS,
+        }
+        return {
+            "server": server,
+            "authority": self.redis_authority,
+            # Only the signing CA counts. Another trusted CA may be about to be removed.
+            "issuer": signing_authority(self.redis_authority["dir"]),
+            "rotate": self.variables.get("redis_rotate_certificates") == self.tls_deployment["name"],
+        }
+
+
+SPECS = {
+    "services": lambda variables: Client(variables).describe_services(),
+    "errors": lambda variables: Application(variables).find_errors(),
+    "missing_authorities": lambda variables: Application(variables).find_missing_authorities(),
+    "database_password": lambda variables: Application(variables).coordinator["citus_password"],
+    "files": lambda variables: Application(variables).describe_files(),
+    "certificate": lambda variables: Application(variables).describe_certificate(),
+}

@@ -1,0 +1,311 @@
+"""The desired state of the cache role on one Redis instance, and the arguments of the role's operations."""
+
+import functools
+import os
+
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import trusted_authorities
+from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
+
+PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
+UNIT_DIRECTORY = "/etc/systemd/system"
+# The textfile directory of the packaged node exporter.
+METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
+
+
+class Cache(Model):
+    """One instance, as cache_check found it."""
+
+    @functools.cached_property
+    def check(self):
+        return self.require_result("__cache_check")
+
+    @functools.cached_property
+    def instance(self):
+        """{deployment, name, addresses, port, at}, or {} on a host without a Redis instance."""
+        return self.check["instances"].get(self.host, {})
+
+    @property
+    def deployment(self):
+        return self.instance.get("deployment", "")
+
+    @property
+    def name(self):
+        return f"redis-{self.instance['name']}" if self.instance.get("name") else "redis"
+
+    @functools.cached_property
+    def families(self):
+        return self.check["policies"].get(self.deployment, {}).get("families", {})
+
+    @property
+    def data_directory(self):
+        return f"/var/lib/cistern/cache-warm-data/{self.name}"
+
+    @functools.cached_property
+    def database(self):
+        """The connection options for warming queries, without the password and the CA. {} if there is no query."""
+        if not any("sql" in family["warm"] for family in select_warmed(self.families).values()):
+            return {}
+        options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
+        return {**options, "seconds": integer(self["cache_warm_query_seconds"], 0)}
+
+    @property
+    def ca_path(self):
+        """The database's CA certificate on the controller, or ""."""
+        return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
+
+    def read_ca(self, may_be_missing=False):
+        """Return the database's CA certificate, followed by those that are trusted during a CA rotation."""
+        if not self.ca_path:
+            return ""
+        try:
+            certificate = self.inventory.source.read_file(self.ca_path)
+        except AnsibleError:
+            if not (may_be_missing or self["ansible_check_mode"]):
+                raise
+            certificate = ""
+        return f"{certificate}\n{trusted_authorities(os.path.dirname(self.ca_path))}"
+
+    def is_needed(self):
+        """Whether the host has key families, or may still have the services of removed ones."""
+        observed = self.get_result("__redis_observed") or self.get_result("__observed")
+        programs = observed.get("facts", {}).get("programs", ["unknown"])
+        return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
+
+    def describe_data_files(self):
+        """Return the arguments of cache_warm_files."""
+        files = [{"family": name, "file": path} for name, path in find_data_files(self.families).items()]
+        return {"folder": self.data_directory, "files": files}
+
+
+class Services(Cache):
+    """The services that warm the cache and export its metrics. Those that are not wanted are described as absent."""
+
+    @functools.cached_property
+    def automatic_families(self):
+        """The families that a timer, a restart or a failover warms, with the paths of their data on the host."""
+        return {
+            name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
+            for name, family in select_warmed(self.families).items()
+            if family["warm"].get("every") or family["warm"].get("after")
+        }
+
+    @functools.cached_property
+    def is_monitored(self):
+        return bool(self.families and self.groups["monitoring"])
+
+    def describe_units(self, ca_may_be_missing=False):
+        """Return the arguments of systemd_units."""
+        warm_files, warm_units = self._describe_warming(ca_may_be_missing)
+        metrics_files, metrics_units = self._describe_metrics()
+        files = [*warm_files, *metrics_files]
+        users = ["cistern-warm"] if self.automatic_families else []
+        users += ["cistern-report"] if self.is_monitored else []
+        sweep = [f"{UNIT_DIRECTORY}/cistern-cache-warm-{self.name}@*.timer"]
+        if not find_data_files(self.families):
+            sweep.append(f"{self.data_directory}/*.jsonl")
+        if users:
+            files += program_files(PROGRAM_DIRECTORY, "cache")
+            sweep.append(f"{PROGRAM_DIRECTORY}/cache/*.py")
+        # The instances of a machine share these files, so no instance removes them.
+        shared = [f"etc/sysusers.d/{user}.conf" for user in users]
+        shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []
+        files += [managed_file(f"/{path}", template=f"{path}.j2") for path in shared]
+        if not self.is_monitored:
+            files.append(managed_file(self._metrics_path, absent=True))
+        # The playbooks that warm, invalidate and report need redis-py even if no service is installed.
+        packages = [*(["python3-redis"] if self.families else []), *(["python3-psycopg2"] if self.database else [])]
+        units = [*warm_units, *metrics_units]
+        return {"files": files, "users": users, "units": units, "sweep": sweep, "packages": packages}
+
+    def _describe_warming(self, ca_may_be_missing):
+        """Return (files, units)."""
+        families, conf = self.automatic_families, f"/etc/cistern/cache-warm-{self.name}"
+        service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
+        is_watched = any(family["warm"].get("after") for family in families.values())
+        options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
+        options["timeout"] = self["cache_warm_seconds"]
+        credentials = [
+            self._describe_job(f"{conf}.json", "cache-warm", "0600", self._build_warming_job() if families else None),
+            managed_file(
+                f"{conf}.database-password",
+                "0600",
+                content=f"{self['cache_warm_password']}\n",
+                secret=True,
+                absent=not (families and self.database),
+            ),
+            managed_file(
+                f"{conf}.crt",
+                content=self.read_ca(ca_may_be_missing) if families else "",
+                absent=not (families and self.ca_path),
+            ),
+        ]
+        services = [
+            self._describe_unit(f"{service}.service", "cistern-cache-warm@.service", bool(families), **options),
+            self._describe_unit(watcher, "cistern-cache-watch.service", is_watched, **options),
+        ]
+        timers = [
+            self._describe_unit(f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family=name, every=every)
+            for name, family in families.items()
+            if (every := family["warm"].get("every"))
+        ]
+        watcher_files = [
+            *(file["path"] for file in credentials),
+            "/etc/cistern/cistern-warm.password",
+            certificates.client(self.deployment)["certificate"],
+            f"{UNIT_DIRECTORY}/{watcher}",
+            *(file["path"] for file in program_files(PROGRAM_DIRECTORY, "cache")),
+        ]
+        units = [{"name": watcher, "files": watcher_files, "absent": not is_watched}]
+        units += [{"name": os.path.basename(timer["path"]), "files": [timer["path"]]} for timer in timers]
+        return [*credentials, *services, *timers], units
+
+    def _build_warming_job(self):
+        return {
+            "name": self.name,
+            "deployment": self.deployment,
+            "host": self.instance["addresses"][0],
+            "port": self.instance["port"],
+            "user": "cistern-warm",
+            "rate": integer(self["cache_warm_rate"], 0),
+            "memory": float(self["cache_warm_memory"]),
+            "seconds": integer(self["cache_warm_seconds"], 0),
+            "families": self.automatic_families,
+            "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
+        }
+
+    def _describe_metrics(self):
+        """Return (files, units)."""
+        unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
+        wanted, every = self.is_monitored, self["cache_metrics_every"]
+        files = [
+            self._describe_job(conf, "cache-metrics", "0644", self._build_metrics_job() if wanted else None),
+            self._describe_unit(
+                f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
+            ),
+            self._describe_unit(f"{unit}.timer", "cistern-cache-metrics.timer", wanted, every=every),
+        ]
+        return files, [{"name": f"{unit}.timer", "files": [f"{UNIT_DIRECTORY}/{unit}.timer"], "absent": not wanted}]
+
+    def _build_metrics_job(self):
+        families = {name: {key: each[key] for key in ("key", "type", "ttl")} for name, each in self.families.items()}
+        return {
+            "host": self.host,
+            "addresses": self.instance["addresses"],
+            "port": self.instance["port"],
+            "user": "cistern-report",
+            "nodes": deployments.nodes(self.deployment, self.check["instances"]),
+            "rate": integer(self["cache_metrics_rate"], 0),
+            "file": self._metrics_path,
+            "policy": {"deployment": self.deployment, "families": families},
+        }
+
+    @property
+    def _metrics_path(self):
+        return f"{METRICS_DIRECTORY}/cistern-cache-{self.name}.prom"
+
+    def _describe_job(self, path, template, mode, job):
+        return managed_file(path, mode, template=f"etc/cistern/{template}.json.j2", vars={"job": job}, absent=not job)
+
+    def _describe_unit(self, name, template, is_wanted, **own):
+        uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
+        own.update(
+            deployment=self.deployment,
+            server_unit=f"redis-server{'@' if self.instance['name'] else ''}{self.instance['name']}.service",
+            client_key=certificates.client(self.deployment)["key"] if uses_mtls else "",
+        )
+        template = f"etc/systemd/system/{template}.j2"
+        return managed_file(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
+
+    def describe_observation(self):
+        """Return the options of cistern.core.observe, or {} on a host without a Redis instance."""
+        if self.host not in self.get_result("__cache_check").get("instances", {}):
+            return {}
+        # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
+        units = self.describe_units(ca_may_be_missing=True)
+        return {"cache": units, "due": {"cache": {"has_files": bool(find_data_files(self.families))}}}
+
+
+class Operations(Cache):
+    """What the operator requests from cache_warm.yml and cache_invalidate.yml, and the outcome."""
+
+    @functools.cached_property
+    def _request(self):
+        deployment, names = (self.variables.get(name, "") for name in ("cache_warm", "cache_warm_families"))
+        return deployments.resolve_warm_request(self.check["policies"], deployment, names)
+
+    def describe_warm_request(self):
+        """Return {errors, deployment, families, files, locks, applies}. `applies` is true in that deployment."""
+        deployment = self._request["deployment"]
+        return {
+            **self._request,
+            "files": find_data_files(self._request["families"]),
+            "locks": self.list_locks(deployment),
+            "applies": bool(deployment) and deployment == self.deployment,
+        }
+
+    def describe_warm_connection(self):
+        """Return the arguments of cache_warm that depend on the host."""
+        secrets = {"password": self["cache_warm_password"], "ca": self.read_ca()}
+        return {
+            "name": self.name,
+            "host": self.instance["addresses"][0],
+            "port": self.instance["port"],
+            "database": {**self.database, **secrets} if self.database else {},
+        }
+
+    def list_locks(self, target):
+        return lock_candidates(self.check["members"], "redis", [target])
+
+    def find_warming_problem(self):
+        """Return an error message if some slots had no primary, or ""."""
+        results = [result for result in self.collect_results("__cache_warmed").values() if "skipped" not in result]
+        # A failed result has no slots, and its own error has been reported.
+        slots = [result.get("slots", [f"0-{redis_slots.COUNT - 1}"]) for result in results]
+        return _describe_missing_primary(slots, "warmed")
+
+    def find_invalidation_problem(self):
+        """Return an error message if stale keys may remain, or ""."""
+        results = self.collect_results("__cache_invalidated").values()
+        primaries = [result for result in results if result.get("role") == "primary"]
+        problem = _describe_missing_primary([result["slots"] for result in primaries], "deleted")
+        if not problem and any(result["moved"] for result in primaries):
+            return "[CACHE_SLOTS_MOVED] Slots migrated during the run, so stale keys may remain in them. Run it again."
+        return problem
+
+
+def find_data_files(families):
+    """Return {family: path on the controller} for the families that are warmed from a file."""
+    return {name: each["warm"]["file"] for name, each in select_warmed(families).items() if "file" in each["warm"]}
+
+
+def _describe_missing_primary(slots, action):
+    """`slots` contains a list of slot ranges for each instance that responded."""
+    missing = shards.slots_without(slots)
+    if not missing:
+        return ""
+    scope, keys = (f" for {missing}", "their keys were not") if any(slots) else ("", "no keys were")
+    return (
+        f"[CACHE_NO_PRIMARY] No primary responded{scope}, so {keys} {action}. "
+        "Find the primary with playbooks/doctor.yml, then run this playbook again."
+    )
+
+
+SPECS = {
+    "is_needed": lambda variables: Cache(variables).is_needed(),
+    "data_files": lambda variables: Cache(variables).describe_data_files(),
+    "units": lambda variables: Services(variables).describe_units(),
+    "observation": lambda variables: Services(variables).describe_observation(),
+    "warm_request": lambda variables: Operations(variables).describe_warm_request(),
+    "warm_connection": lambda variables: Operations(variables).describe_warm_connection(),
+    "warm_problem": lambda variables: Operations(variables).find_warming_problem(),
+    "flush_locks": lambda variables: Operations(variables).list_locks(variables.get("flush", "")),
+    "invalidate_problem": lambda variables: Operations(variables).find_invalidation_problem(),
+    "reports": lambda variables: Model(variables).collect_results("__cache_reported"),
+}

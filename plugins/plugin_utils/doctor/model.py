@@ -1,0 +1,40 @@
+"""What the doctor expects on each host of the play."""
+
+import functools
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.model import Client
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
+
+
+class Doctor(Client):
+    @functools.cached_property
+    def topology(self):
+        """{deployments, sentinels, cluster}, from redis_check and citus_check."""
+        sentinels = self.get_check("redis", "__redis_check").get("sentinels", {})
+        return {"deployments": self.deployments, "sentinels": sentinels, "cluster": self.cluster}
+
+    def describe_host(self, host):
+        """Return the expected state of any host, for the findings. It contains no passwords."""
+        machine = {"machine": " ".join(map(str, self.inventory.machine(host)))}
+        try:
+            parts = expected.of_host(self.inventory[host], self.topology)
+        except AnsibleError:
+            # doctor_probe has reported the error.
+            return machine
+        for part, members in (("redis", "nodes"), ("sentinel", "sentinels")):
+            for name, deployment in self.deployments.items() if part in parts else ():
+                if any(member["host"] == host for member in deployment[members]):
+                    default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
+                    parts[part]["options"] = expected.options(deployment, part, default_user)
+                    if part == "redis":
+                        parts[part].update(deployment=name, mode=deployment["mode"])
+        for options in parts.values():
+            if isinstance(options, dict):
+                options.pop("password", None)
+                options.pop("secrets", None)
+        return {**parts, **machine}
+
+
+SPECS = {"services": lambda variables: Client(variables).describe_services()}
