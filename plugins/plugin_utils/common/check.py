@@ -15,7 +15,7 @@ class InventoryCheck(ActionBase):
         # Other roles only read the result. Their plays have other hosts, and may run in batches.
         caller = task_vars.get("role_name", self.ROLE)
         self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
-        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else "")
+        self.vars = hostvars.resolve(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
         self.inventory = self.vars.inventory
         if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
             return failed(
