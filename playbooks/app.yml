@@ -7,6 +7,10 @@
 # Variables: docs/reference/app-example.md. Page: docs/application.md.
 # Tags: app.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
 - name: Application, its place in the inventory
   hosts: all
   gather_facts: false
@@ -14,7 +18,7 @@
   tasks:
     - name: Require hosts that run the example
       ansible.builtin.assert:
-        that: groups[cistern_groups.app | default('app')] | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
+        that: groups.app | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
         fail_msg: >-
           [APP_EXAMPLE_NOT_ENABLED] No host of the inventory runs the example;
           put one into the group app, and write app_example: true for it. No host was touched.
@@ -22,8 +26,7 @@
       run_once: true
 
 - name: Application
-  # without the group the first play has ended the run, and a pattern that matches nothing would hide its sentence
-  hosts: "{{ 'app' if 'app' in groups else 'all' }}"
+  hosts: app
   become: true
   gather_facts: false
   # while one is restarted the others answer; one that does not come back stops the run
@@ -33,7 +36,6 @@
   tasks:
     - name: Converge the application
       ansible.builtin.import_role:
-        name: app_example
-        # the role's own check says the same and more, of all hosts at once
+        name: cistern.core.app_example
         rolespec_validate: false
       when: app_example | default(false) | bool

@@ -7,6 +7,10 @@
 # Variables: docs/reference/app-env.md. Page: docs/app-env.md.
 # Tags: app_env.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
 - name: Application, its place in the inventory
   hosts: all
   gather_facts: false
@@ -14,15 +18,14 @@
   tasks:
     - name: Require application hosts
       ansible.builtin.assert:
-        that: groups[cistern_groups.app | default('app')] | default([]) != []
+        that: groups.app | default([]) != []
         fail_msg: >-
           [APP_GROUP_EMPTY] The inventory has no host in the group app; put the hosts that get the .env into it. No host was touched.
         quiet: true
       run_once: true
 
 - name: Application
-  # without the group the first play has ended the run, unless this is a part of another playbook; that goes on with what it has
-  # registered of all hosts, and tasks that are skipped would take its place
+  # The rotation playbooks import this one even if the inventory has no group app.
   hosts: "{{ 'app' if 'app' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
@@ -32,6 +35,5 @@
   tasks:
     - name: Write the .env of the application
       ansible.builtin.import_role:
-        name: app_env
-        # the role's own check says the same and more, of all hosts at once
+        name: cistern.core.app_env
         rolespec_validate: false

@@ -6,18 +6,18 @@
 #
 # A second run changes nothing. Variables: docs/reference/cache.md. Tags: cache, cache_install. The check runs with every tag.
 
-- name: Cache
-  # for site.yml, an inventory may have a database alone
-  hosts: >-
-    {{ hostvars | default({}) | cistern.core.site_due('redis' if 'redis' in groups or 'citus' not in groups else 'all:!all', groups) }}
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
+- name: Provision the cache jobs
+  hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Converge every cache
-      ansible.builtin.import_role:
-        name: cache
-        # the role's own check says the same and more, of all hosts at once
-        rolespec_validate: false
+    - name: Apply the cache role
+      ansible.builtin.import_role: {name: cistern.core.cache, rolespec_validate: false}
 
-- name: Health
-  ansible.builtin.import_playbook: health.yml
+    - name: Report the result
+      ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
+      tags: [always, health]

@@ -5,9 +5,12 @@
 #
 # Variables: docs/reference/cache.md. Tags: cache.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Cache, the inventory alone
-  # for site.yml, an inventory may have a database alone
-  hosts: "{{ 'redis' if 'redis' in groups or 'citus' not in groups else 'all:!all' }}"
+  hosts: redis
   gather_facts: false
   tasks:
     - name: Validate the inventory

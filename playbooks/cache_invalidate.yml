@@ -10,6 +10,10 @@
 # Variables: event and its arguments, family, flush; cache_invalidate names the deployment where several have families.
 # Page: docs/cache-invalidate.md. Tags: cache, cache_invalidate. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Cache, invalidation
   hosts: redis
   # what a machine shows to servers that ask for a certificate is root's
@@ -18,6 +22,6 @@
   tasks:
     - name: Drop what is stale
       ansible.builtin.import_role:
-        name: cache
+        name: cistern.core.cache
         tasks_from: invalidate
         rolespec_validate: false

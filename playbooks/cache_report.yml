@@ -11,6 +11,10 @@
 # Variables: cache_report, cache_report_rate, cache_report_seconds, cache_report_dir. Page: docs/cache-report.md.
 # Tags: cache, cache_report. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Cache, a report
   hosts: redis
   # what a machine shows to servers that ask for a certificate is root's
@@ -19,6 +23,6 @@
   tasks:
     - name: Report what is in the cache
       ansible.builtin.import_role:
-        name: cache
+        name: cistern.core.cache
         tasks_from: report
         rolespec_validate: false

@@ -10,6 +10,10 @@
 # Variables: cache_warm, cache_warm_families, cache_warm_stop; docs/reference/cache.md. Page: docs/cache-warm.md.
 # Tags: cache, cache_warm. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Cache, warming
   hosts: redis
   become: true
@@ -17,6 +21,6 @@
   tasks:
     - name: Fill families
       ansible.builtin.import_role:
-        name: cache
+        name: cistern.core.cache
         tasks_from: warm
         rolespec_validate: false

@@ -1,3 +1,4 @@
+---
 # Backs up every node of the Citus cluster at once, and makes a restore point. At other times timers do it, as citus_backup declares;
 # playbooks/citus.yml installs them.
 #
@@ -9,6 +10,10 @@
 # Variables: citus_backup, citus_backup_now, citus_backup_full, citus_backup_point; docs/reference/citus.md. Page: docs/citus-backup.md.
 # Tags: citus, citus_backup. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, backup
   hosts: citus
   become: true
@@ -17,6 +22,6 @@
   tasks:
     - name: Back up every node
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: backup_now
         rolespec_validate: false

@@ -6,9 +6,12 @@
 # For the CI of an inventory. What only a machine or a repository can tell is checked by citus.yml before anything is changed.
 # Variables: docs/reference/citus.md. Tags: citus.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, the inventory alone
-  # for site.yml, an inventory may have the other alone
-  hosts: "{{ 'citus' if 'citus' in groups or 'redis' not in groups else 'all:!all' }}"
+  hosts: citus
   gather_facts: false
   tasks:
     - name: Validate the inventory

@@ -8,6 +8,10 @@
 # Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_move_seconds. Page: docs/citus-rebalance.md.
 # Tags: citus, citus_rebalance. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, a rebalance
   hosts: citus
   become: true
@@ -15,6 +19,6 @@
   tasks:
     - name: Move shards until they are even
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: rebalance
         rolespec_validate: false

@@ -7,6 +7,10 @@
 # Afterwards take the host out of the inventory: a run of citus.yml would add it again. Page: docs/citus-remove.md.
 # Tags: citus, citus_remove. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, a removal
   hosts: citus
   become: true
@@ -15,6 +19,6 @@
   tasks:
     - name: Remove what is named
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: remove
         rolespec_validate: false

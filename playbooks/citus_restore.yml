@@ -1,3 +1,4 @@
+---
 # Restores the Citus cluster to one moment of all its nodes. It goes on serving until every node has the data of that moment beside
 # its own; the data of before stays.
 #
@@ -10,6 +11,10 @@
 # Variables: citus_restore, citus_restore_to, citus_restore_backup, citus_restore_source. Page: docs/citus-restore.md.
 # Tags: citus, citus_restore, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, restore
   hosts: citus
   become: true
@@ -18,6 +23,6 @@
   tasks:
     - name: Restore every node
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: restore
         rolespec_validate: false

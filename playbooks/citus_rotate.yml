@@ -7,6 +7,10 @@
 # Write the new password into citus_password before. Killed anywhere, the same command goes on. Page: docs/citus-rotate.md.
 # Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, all who share the password
   hosts: all
   gather_facts: false
@@ -33,7 +37,7 @@
   tasks:
     - name: Accept the new password beside the old one
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: rotate
         rolespec_validate: false
 
@@ -51,7 +55,7 @@
   tasks:
     - name: Wait until nobody has it any more
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: rotated
         rolespec_validate: false
 

@@ -7,6 +7,10 @@
 # Write the new citus_version into the inventory first. Page: docs/citus-upgrade.md.
 # Tags: citus, citus_upgrade. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [citus]}
+
 - name: Citus, an upgrade
   hosts: citus
   become: true
@@ -15,6 +19,6 @@
   tasks:
     - name: Upgrade the cluster
       ansible.builtin.import_role:
-        name: citus
+        name: cistern.core.citus
         tasks_from: upgrade
         rolespec_validate: false

@@ -8,15 +8,14 @@
 # `cistern_firewall: false` removes the rules.
 # Variables: docs/reference/firewall.md. Page: docs/firewall.md. Tags: firewall. The checks run with every tag.
 
-- name: Firewall
-  hosts: "{{ hostvars | default({}) | cistern.core.firewall_due(groups, __firewall_of | default(none)) }}"
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
+- name: Configure the firewall
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
   gather_facts: false
-  # a host that is not guarded, or not let in, is not to be gone on with
-  any_errors_fatal: true
   tasks:
-    - name: Converge every machine
-      ansible.builtin.import_role:
-        name: firewall
-        # the role's own check says the same and more, of all hosts at once
-        rolespec_validate: false
+    - name: Apply the firewall role
+      ansible.builtin.import_role: {name: cistern.core.firewall, rolespec_validate: false}

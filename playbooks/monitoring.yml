@@ -6,17 +6,18 @@
 # Requires `cistern_monitoring: true`. Run redis.yml and citus.yml first: they create the exporters' users.
 # Variables: docs/reference/monitoring.md. Page: docs/monitoring.md. Tags: monitoring. The checks run with every tag.
 
-- name: Monitoring
-  # The role contacts only the hosts of these groups, whose names are configurable.
-  hosts: all
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
+- name: Provision monitoring
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
   gather_facts: false
   tasks:
     - name: Apply the monitoring role
-      ansible.builtin.import_role:
-        name: monitoring
-        # The role validates the variables of all hosts itself.
-        rolespec_validate: false
+      ansible.builtin.import_role: {name: cistern.core.monitoring, rolespec_validate: false}
 
-- name: Health
-  ansible.builtin.import_playbook: health.yml
+    - name: Report the result
+      ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
+      tags: [always, health]

@@ -5,8 +5,12 @@
 #
 # For the CI of an inventory. Variables: docs/reference/monitoring.md. Tags: monitoring.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
 - name: Monitoring, the inventory alone
-  hosts: all
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   gather_facts: false
   tasks:
     - name: Validate the inventory

@@ -7,13 +7,17 @@
 # Requires `cistern_monitoring: true`. Afterwards set it to false or remove the host from the inventory, or the next run reinstalls it.
 # Page: docs/monitoring.md. Tags: monitoring. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis, citus]}
+
 - name: Monitoring, a removal
-  hosts: all
+  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true
   gather_facts: false
   tasks:
     - name: Remove what is named
       ansible.builtin.import_role:
-        name: monitoring
+        name: cistern.core.monitoring
         tasks_from: remove
         rolespec_validate: false

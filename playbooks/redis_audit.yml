@@ -7,6 +7,10 @@
 #
 # Page: docs/redis-audit.md. Tags: redis, redis_audit. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, an audit
   hosts: redis
   become: true
@@ -14,6 +18,6 @@
   tasks:
     - name: Look at the users of every instance
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: audit
         rolespec_validate: false

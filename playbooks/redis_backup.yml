@@ -1,3 +1,4 @@
+---
 # Backups of Redis, as redis_backup declares them: timers that take and verify them. After playbooks/redis.yml, which makes the
 # user that they log in as.
 #
@@ -8,18 +9,18 @@
 # A second run changes nothing. Variables: redis_backup, redis_backup_now; docs/reference/redis.md. Page: docs/redis-backup.md.
 # Tags: redis, redis_backup. The check runs with every tag.
 
-- name: Redis, backups
-  # for site.yml, an inventory may have a database alone
-  hosts: >-
-    {{ hostvars | default({}) | cistern.core.site_due('redis' if 'redis' in groups or 'citus' not in groups else 'all:!all', groups) }}
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
+- name: Configure the Redis backups
+  hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Converge the backups of every instance
-      ansible.builtin.import_role:
-        name: redis
-        tasks_from: backup
-        rolespec_validate: false
+    - name: Apply the backup tasks
+      ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: backup, rolespec_validate: false}
 
-- name: Health
-  ansible.builtin.import_playbook: health.yml
+    - name: Report the result
+      ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
+      tags: [always, health]

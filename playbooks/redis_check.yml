@@ -6,9 +6,12 @@
 # For the CI of an inventory. What only a machine can tell (its memory, its installed version) is checked by redis.yml.
 # Variables: docs/reference/redis.md. Tags: redis.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, the inventory alone
-  # for site.yml, an inventory may have the other alone
-  hosts: "{{ 'redis' if 'redis' in groups or 'citus' not in groups else 'all:!all' }}"
+  hosts: redis
   gather_facts: false
   tasks:
     - name: Validate the inventory

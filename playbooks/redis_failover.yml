@@ -10,6 +10,10 @@
 # Variables: redis_failover, redis_failover_to, cistern_confirm. Page: docs/redis-failover.md.
 # Tags: redis, redis_failover. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, a planned switchover
   hosts: redis
   # what a machine shows to servers that ask for a certificate is root's
@@ -18,7 +22,7 @@
   tasks:
     - name: Make another instance primary
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: failover
         rolespec_validate: false
       tags: [redis, redis_failover]

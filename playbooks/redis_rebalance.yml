@@ -9,6 +9,10 @@
 # Variables: redis_rebalance, redis_rebalance_by, redis_rebalance_stop. Page: docs/redis-cluster.md.
 # Tags: redis, redis_rebalance. The check runs with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, a rebalance
   hosts: redis
   become: true
@@ -16,6 +20,6 @@
   tasks:
     - name: Even out what the primaries hold
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: rebalance
         rolespec_validate: false

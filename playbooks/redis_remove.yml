@@ -8,13 +8,17 @@
 # Afterwards take the host out of the inventory: a run of redis.yml would add it again. Page: docs/redis-remove.md.
 # Tags: redis, redis_remove. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, a removal
-  hosts: "{{ 'redis:redis_sentinel' if 'redis_sentinel' in groups else 'redis' }}"
+  hosts: ~^(redis|redis_sentinel)$
   become: true
   gather_facts: false
   tasks:
     - name: Remove what is named
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: remove
         rolespec_validate: false

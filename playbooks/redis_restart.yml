@@ -7,6 +7,10 @@
 # A run of redis.yml restarts by itself where a change needs it, with the same tasks. Page: docs/redis-restart.md.
 # Tags: redis, redis_restart. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, a rolling restart
   hosts: redis
   become: true
@@ -14,6 +18,6 @@
   tasks:
     - name: Restart the deployment
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: rolling_restart
         rolespec_validate: false

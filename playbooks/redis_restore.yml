@@ -1,3 +1,4 @@
+---
 # Restores a backup into a deployment that runs: writes are refused meanwhile, no Sentinel fails over, the present data is saved
 # first, the replicas follow.
 #
@@ -11,6 +12,10 @@
 # Variables: redis_restore, redis_restore_from, redis_restore_source, redis_restore_families. Page: docs/redis-restore.md.
 # Tags: redis, redis_restore. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, restore
   hosts: redis
   become: true
@@ -18,6 +23,6 @@
   tasks:
     - name: Restore a backup
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: restore
         rolespec_validate: false

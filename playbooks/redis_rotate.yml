@@ -8,17 +8,21 @@
 # Killed anywhere, the same command goes on. Page: docs/redis-rotate.md.
 # Tags: those of app_env.yml and redis.yml, such as redis, redis_rotate. The checks run with every tag.
 
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [redis]}
+
 - name: Redis, all who share the passwords
   hosts: all
   gather_facts: false
   tasks:
     - name: Refuse where one of them is not in the run
-      ansible.builtin.import_role: {name: redis, tasks_from: validate, rolespec_validate: false}
+      ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: validate, rolespec_validate: false}
       vars: {__redis_validate_target: redis_rotate}
       tags: [always]
 
 - name: Redis, two passwords at once
-  hosts: "{{ 'redis:redis_sentinel' if 'redis_sentinel' in groups else 'redis' }}"
+  hosts: ~^(redis|redis_sentinel)$
   become: true
   gather_facts: false
   # one server without a new password refuses clients that have it
@@ -28,7 +32,7 @@
   tasks:
     - name: Accept the new passwords beside the old ones
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: rotate
         rolespec_validate: false
 
@@ -46,7 +50,7 @@
   tasks:
     - name: Wait until nobody needs them any more
       ansible.builtin.import_role:
-        name: redis
+        name: cistern.core.redis
         tasks_from: rotated
         rolespec_validate: false
 

@@ -58,9 +58,6 @@
         - name: Inspect the host
           cistern.core.observe:
             requests: "{{ lookup('cistern.core.spec', 'site.observations') }}"
-          vars:
-            # The Citus role has not created its CA yet, so a missing CA counts as drift.
-            __cache_ca_may_be_missing: true
           register: __observed
 
         - name: Check the desired state of Redis against the hosts

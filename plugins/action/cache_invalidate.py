@@ -1,18 +1,16 @@
 """Work out what an operator's request drops from which deployment, then run the module of the same name there."""
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """`policies` and `instances` are those of cache_check; the request stands in variables of the run.
 
     Contacts a host only when the whole request is right, and only hosts of the deployment that is meant.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = dict(self._task.args)
+    def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
         arguments = {name for policy in policies.values() for event in policy["events"].values() for name in event}
         variables = {name: self._variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}

@@ -3,23 +3,21 @@
 import json
 import os
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """`reported` is {host: what cache_report returned}; the rest as in cache_report. A check writes no file."""
 
     _requires_connection = False
     _supports_check_mode = True
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = self._task.args
+    def execute(self, args, task_vars):
         deployment, errors = cache_members.request("cache_report", args["deployment"], args["policies"])
         if errors:
             return {"failed": True, "msg": "; ".join(errors)}

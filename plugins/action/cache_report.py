@@ -1,18 +1,16 @@
 """Find the deployment that is meant, then run the module of the same name on the hosts of it."""
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """`policies` and `instances` are those of cache_check; `deployment` may be empty where one alone has families.
 
     Returns also `deployment` and `policy`, for the pages.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = dict(self._task.args)
+    def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
         deployment, errors = cache_members.request("cache_report", args.pop("deployment"), policies)
         for name, least in (("rate", 1000), ("seconds", 1)):

@@ -9,8 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 class ActionModule(Progress):
     """Takes the module's options; `files` are those of families on the controller, which the host has already."""
 
-    def run(self, tmp=None, task_vars=None):
-        args = dict(self._task.args)
+    def execute(self, args, task_vars):
         if self._task.check_mode and not boolean(args.get("stop", False)):
             # nothing is sent to the host but the first keys
             args["samples"] = {name: _sample(args["families"][name], path) for name, path in args["files"].items()}

@@ -1,15 +1,13 @@
 """Send a host the files that its key families are filled from, those alone that differ from what it has."""
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import digest_of_file
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """Takes the module's options; a file has `file`, its path on the controller, in place of the digest."""
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = dict(self._task.args)
+    def execute(self, args, task_vars):
         paths = {file["family"]: file["file"] for file in args["files"]}
         try:
             args["files"] = [{"family": family, "sha256": digest_of_file(path)} for family, path in paths.items()]

@@ -7,19 +7,21 @@ from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import cluster_model, data_safety, model  # noqa: F401
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.server_model import HOST_CA
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus as model  # noqa: F401
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_cluster as cluster_model
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import HOST_CA
 
 
 class ActionModule(InventoryCheck):

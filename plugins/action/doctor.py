@@ -5,15 +5,15 @@ import os
 import shlex
 import time
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.model import Doctor
+from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 
 
-class ActionModule(ActionBase):
+class ActionModule(ReportingAction):
     """Takes `thresholds` and `json`, the path of a file or empty.
 
     The evidence is the register __doctor_probed of each host of the play.
@@ -21,9 +21,7 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
-        args = self._task.args
+    def execute(self, args, task_vars):
         hosts = task_vars["ansible_play_hosts_all"]
         doctor = Doctor(hostvars.resolve(self._templar, task_vars, "doctor"))
         want = {

@@ -6,7 +6,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.model import Doctor
+from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 
 
 class ActionModule(ActionBase):

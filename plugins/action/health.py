@@ -3,7 +3,7 @@
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.site import summary
+from ansible_collections.cistern.core.plugins.plugin_utils.model import site, summary  # noqa: F401 - compiled once, before Ansible forks
 
 
 class ActionModule(ReportingAction):

@@ -12,9 +12,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
+from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments

@@ -4,9 +4,9 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 
 
@@ -24,9 +24,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve(self._templar, task_vars).inventory
-        audited = {
-            host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]
-        }
+        audited = {host: inventory.get_result(host, args["audited"]) for host in task_vars["ansible_play_hosts_all"]}
         found = audit.together(args["deployments"], audited)
         if args.get("json"):
             path = os.path.expanduser(args["json"])

@@ -8,13 +8,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
+from ansible_collections.cistern.core.plugins.plugin_utils.model import redis as model  # noqa: F401 - compiled once, before Ansible forks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import model  # noqa: F401 - compiled once, before Ansible forks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -57,7 +57,9 @@ class ActionModule(InventoryCheck):
         errors += redis_users.missed(redis_deployments.by_deployment(instances), self._applications)
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
-            errors += redis_deployments.find_split_by_serial(staying["deployments"], batch, self.vars["ansible_play_hosts"])
+            errors += redis_deployments.find_split_by_serial(
+                staying["deployments"], batch, self.vars["ansible_play_hosts"]
+            )
         if leaves:
             errors += redis_clusters.left_alone(staying["deployments"], playing)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
@@ -105,7 +107,9 @@ class ActionModule(InventoryCheck):
     def _observed(self):
         """Return {host: observation} for the hosts that run the role, and for those that have dropped out."""
         active = {*self.vars["ansible_play_hosts"]}
-        results = {name: self.inventory.get_result(name, self._register()) for name in self.vars["ansible_play_hosts_all"]}
+        results = {
+            name: self.inventory.get_result(name, self._register()) for name in self.vars["ansible_play_hosts_all"]
+        }
         return {name: result for name, result in results.items() if result or name not in active}
 
     def _due(self, instances, sentinel_hosts, deployments):

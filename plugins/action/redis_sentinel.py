@@ -2,8 +2,8 @@
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import RedisHost
 
 
 class ActionModule(ReportingAction):

@@ -13,7 +13,7 @@ description:
   - This lookup is internal to the collection's roles. The names and shapes of the parts may change in any release.
 options:
   _terms:
-    description: C(ROLE.PART), where C(PART) is a key of C(SPECS) in C(plugin_utils/ROLE/model.py).
+    description: C(ROLE.PART), where C(PART) is a key of C(SPECS) in C(plugin_utils/model/ROLE.py).
     type: list
     elements: str
     required: true
@@ -44,5 +44,5 @@ class LookupModule(LookupBase):
         return [self._derive(*term.split("."), variables) for term in terms]
 
     def _derive(self, role, part, variables):
-        model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.{role}.model")
+        model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.model.{role}")
         return model.SPECS[part](hostvars.resolve(self._templar, variables, role))

@@ -8,6 +8,7 @@
 Each job is a child process that receives the role's configuration files as credentials, as it does under systemd.
 """
 
+import collections
 import json
 import multiprocessing
 import os
@@ -16,8 +17,10 @@ import sys
 from pathlib import Path
 from unittest import mock
 
+import local_role
 from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import VERBS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from backups import parse_metrics
 from local_host import PLUGINS
 from local_role import ROOT
@@ -101,9 +104,9 @@ class BackupJobs:
 
     def configure(self, overrides=None):
         """Write the credentials from the current inventory. `overrides` replaces constants below module_utils."""
-        variables = self.instance.role_variables()
-        files = {Path(file["path"]).suffix: file.get("content") for file in variables["__redis_backup_files"]}
-        job = self.host.relocate({**variables["__redis_backup_job"], "metrics": "/run/backup.prom"})
+        model = Backup(self.instance.role_variables())
+        files = {Path(file["path"]).suffix: file.get("content") for file in model.describe_units()["files"]}
+        job = self.host.relocate({**model.job, "metrics": "/run/backup.prom"})
         credentials = {
             "job.json": json.dumps(job),
             "repository.password": files[".password"],
@@ -137,12 +140,12 @@ class BackupJobs:
 
     def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
-        variables = self.instance.role_variables()
-        variables.values.update(request, redis_restore_from=backup, __redis_restore_listings=listings)
-        module = "cistern.core.redis_restore"
+        variables = self.instance.role_variables(**request, redis_restore_from=backup)
         [task] = role_files.read("redis", "tasks/restore_module.yml")
+        private = {"__redis_restore": Backup(variables).describe_restore(), "__redis_restore_listings": listings}
+        arguments = local_role.evaluate(task["cistern.core.redis_restore"], collections.ChainMap(private, variables))
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
-            return self.host.run("redis_restore", variables.evaluate(task[module]), check)
+            return self.host.run("redis_restore", arguments, check)
 
     def list(self):
         return self.restore("")["snapshots"]

@@ -10,7 +10,8 @@ import shutil
 from unittest import mock
 
 from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, model, policy, report
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, policy, report
+from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 
 
 def _connection(server):

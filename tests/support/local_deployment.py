@@ -13,12 +13,14 @@ Variables are not validated. System paths in them, such as /etc/redis/users.acl,
 import functools
 from unittest import mock
 
+import local_role
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, wanted
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     deployments,
     inventory,
@@ -30,7 +32,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
 from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
-from local_role import RoleVariables
 from local_start_guard import run_start_guard
 
 
@@ -46,20 +47,26 @@ class _Managed(Server):
         addresses = {"redis_address": self.address, "redis_bind": [self.address], "redis_sentinel_bind": [self.address]}
         return {"inventory_hostname": self.name, **addresses, **self.deployment.variables, **self.variables}
 
-    def role_variables(self):
-        """Return the role's variables for this host, including derived ones."""
-        return RoleVariables("redis", self.deployment.play_variables() | self.hostvars)
+    def role_variables(self, **play):
+        """Return the variables that the role's model receives on this host, with these play variables."""
+        hosts, groups = self.deployment.hostvars, {"redis": [instance.name for instance in self.deployment.instances]}
+        registers = dict.fromkeys(hosts, {"__redis_check": self.deployment.check_result()})
+        play["inventory_dir"] = str(self.deployment.network.directory)
+        return local_role.resolve("redis", self.name, hosts, groups, registers, **play)
 
     def arguments(self):
         """Return the arguments that the role passes to the module."""
         variables = self.role_variables()
-        variables.hostvars = variables["hostvars"]
 
-        def render(_action, _variables, files, _role):
-            return [variables.render_file(file) for file in files]
+        def render(_action, _task_vars, files, role):
+            files = [local_role.render_file(role, variables, file) for file in files]
+            for file in files:
+                if file.pop("secret", False):
+                    file["secret_content"] = file.pop("content")
+            return files
 
         with mock.patch.object(module_args, "rendered", render):
-            arguments = getattr(module_args, self.kind)(None, variables, variables[f"__redis_{self.kind}_args"])
+            arguments = getattr(module_args, self.kind)(None, variables, SPECS[self.kind](variables))
         return self.host.relocate(arguments)
 
     def configure(self, phase="change", check=False, **options):
@@ -156,20 +163,16 @@ class Deployment:
         instances, sentinels = self.inventory_hosts(self.instances), self.inventory_hosts(self.sentinels)
         return deployments.deployments(instances, sentinels, schema.options())[self.name]
 
-    def play_variables(self):
-        """Return the variables that Ansible and redis_check provide to the role."""
+    def check_result(self):
+        """Return what redis_check registers."""
         declared, names = {self.name: self.describe()}, [instance.name for instance in self.instances]
         return {
-            "groups": {"redis": names},
-            "hostvars": self.hostvars,
-            "inventory_dir": str(self.network.directory),
-            "__redis_check": {
-                "deployments": declared,
-                "instances": names,
-                "leaving": {"instances": {}},
-                "sentinels": deployments.sentinels(declared),
-                "machines": inventory.machines(self.inventory_hosts(self.instances + self.sentinels), names),
-            },
+            "deployments": declared,
+            "instances": names,
+            "members": deployments.list_members(self.inventory_hosts(self.instances), declared),
+            "leaving": {"instances": {}},
+            "sentinels": deployments.sentinels(declared),
+            "machines": inventory.machines(self.inventory_hosts(self.instances + self.sentinels), names),
         }
 
     def configure(self, phase="change", check=False, **options):

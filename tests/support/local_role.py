@@ -1,9 +1,8 @@
-"""Evaluate a role's variables and templates with plain Jinja, so that tests use the role's own module arguments.
+"""Run the roles' models and templates with plain Jinja, so that tests use the roles' own module arguments.
 
 Ansible's templar needs the collection loader, which cannot share a process with the tests' direct imports.
 """
 
-import contextlib
 import functools
 import importlib
 import re
@@ -57,51 +56,6 @@ def _compile(role, text):
     return environment.from_string(text).render, names
 
 
-@functools.cache
-def _definitions(role):
-    return role_files.read(role, "defaults/main.yml") | role_files.derived(role)
-
-
-class RoleVariables:
-    """The variables of a role for one host. `values` are literal and override the role's defaults and vars."""
-
-    def __init__(self, role, values):
-        self.role, self.values = role, dict(values)
-
-    def __getitem__(self, name):
-        if name not in self.values:
-            self.values[name] = self.evaluate(_definitions(self.role)[name])
-        return self.values[name]
-
-    def evaluate(self, value):
-        """Evaluate the templates in a string, list or dictionary."""
-        if isinstance(value, dict):
-            return {key: self.evaluate(item) for key, item in value.items()}
-        if isinstance(value, list):
-            return [self.evaluate(item) for item in value]
-        if not isinstance(value, str) or "{" not in value:
-            return value
-        function, names = _compile(self.role, value)
-        return function({name: self._get_or_undefined(name) for name in names})
-
-    def _get_or_undefined(self, name):
-        try:
-            return self[name]
-        except Exception as error:  # Raised again if the expression really uses the variable.
-            return _Undefined(hint=f"{name}: {error!r}")
-
-    def render_file(self, file):
-        """Return one of the role's file descriptions with `content` instead of `template` or `source`."""
-        file = dict(file)
-        template, source = file.pop("template", None), file.pop("source", None)
-        self.values |= file.pop("vars", {})
-        if template and not file.get("absent"):
-            file["content"] = self.evaluate((ROOT / "roles" / self.role / "templates" / template).read_text())
-        elif source and not file.get("absent"):
-            file["content"] = (ROOT / source).read_text()
-        return file
-
-
 class PlainSource:
     """A replacement for ansible_compat.TaskVariableSource. See resolve()."""
 
@@ -153,21 +107,29 @@ def resolve(role, host, hosts, groups=None, registers=None, **play):
     return hostvars.Inventory(source, role)[host]
 
 
+def evaluate(options, variables):
+    """Evaluate the options of a task."""
+    compiled = {option: _compile("redis", text) for option, text in options.items()}
+    return {
+        option: function({name: variables[name] for name in names if name in variables})
+        for option, (function, names) in compiled.items()
+    }
+
+
 def render_file(role, variables, file):
     """Return one of a model's files with `content` instead of `template`, `vars` and `source`."""
     file = dict(file)
     template, source, own = file.pop("template", None), file.pop("source", None), file.pop("vars", {})
     if template and not file.get("absent"):
-        function, _names = _compile(role, (ROOT / "roles" / role / "templates" / template).read_text())
-        file["content"] = function({**_read_defined(variables), **own})
+        function, names = _compile(role, (ROOT / "roles" / role / "templates" / template).read_text())
+        names = {*names, *_list_included_names(role)} - {*own}
+        file["content"] = function({name: variables[name] for name in names if name in variables} | own)
     elif source and not file.get("absent"):
         file["content"] = (ROOT / "roles" / role / "files" / source).read_text()
     return file
 
 
-def _read_defined(variables):
-    values = {}
-    for name in variables:
-        with contextlib.suppress(jinja2.UndefinedError):
-            values[name] = variables[name]
-    return values
+@functools.cache
+def _list_included_names(role):
+    paths = [*ROOT.glob(f"roles/{role}/templates/included/*"), *ROOT.glob("templates/*")]
+    return {name for path in paths for name in _compile(role, path.read_text())[1]}

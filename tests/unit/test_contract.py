@@ -31,7 +31,7 @@ FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]
 OPTIONS = {role: role_files.options(role.name) for role in ROLES}
 # How the specification names the variable of a default that is not the role's own.
 WORDS = {"inventory_dir": "folder of the inventory"}
-PLAYBOOKS = sorted(ROOT.glob("playbooks/*.yml"))
+PLAYBOOKS = sorted(path for path in ROOT.glob("playbooks/*.yml") if path.stem != "preflight")
 DOCUMENTED = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
 # The others only document an action.
 MODULES = [name for name in DOCUMENTED if "AnsibleModule(" in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")]
@@ -111,8 +111,7 @@ def test_defaults_of_citus_pass_the_check():
 
 def test_directives_of_the_role_are_in_the_schema():
     derived, schema = role_files.derived("redis"), redis_schema.load()
-    assert set(derived["__redis_baseline"]) | set(derived["__redis_computed"]) <= set(schema)
-    assert set(derived["__redis_computed"]) <= set(redis_variables.COMPUTED) <= set(schema)
+    assert set(derived["__redis_baseline"]) | set(redis_variables.COMPUTED) <= set(schema)
     for version in redis_directives.COVERED:
         assert redis_directives.problems(derived["__redis_baseline"], schema, version) == []
 
@@ -179,9 +178,10 @@ def role_of(template):
 @pytest.mark.parametrize("path", TEMPLATES, ids=named)
 def test_template_is_used(path):
     role = role_of(path)
-    sources = [*role.glob("tasks/*.yml"), *role.glob("vars/**/*.yml")]
-    name = str(path.relative_to(role / "templates"))
-    assert any(re.search(rf"template: {re.escape(name)}\b", source.read_text(encoding="utf-8")) for source in sources)
+    sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
+    # The models compose most paths, so only the base name is searched for.
+    name = re.match(r"[\w-]+", path.name)[0]
+    assert any(name in source.read_text(encoding="utf-8") for source in sources)
 
 
 def read_by(template, role):
@@ -313,7 +313,7 @@ def tags_below(data, folder):
         for action, given in each.items():
             kind = action.rpartition(".")[2]
             if kind in ("import_role", "include_role"):
-                below = ROOT / "roles" / given["name"] / "tasks"
+                below = ROOT / "roles" / given["name"].rpartition(".")[2] / "tasks"
                 yield from tags_below(load(below / f"{given.get('tasks_from', 'main')}.yml"), below)
             elif kind in ("import_tasks", "include_tasks"):
                 name = given if isinstance(given, str) else given["file"]
@@ -324,14 +324,14 @@ def tags_below(data, folder):
 
 
 # What others begin and end with.
-AROUND = ("firewall.yml", "health.yml")
+AROUND = ("firewall.yml", "health.yml", "preflight.yml")
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=named)
 def test_playbook_says_on_top_how_to_run_it(path):
     header = header_of(path)
     assert f"ansible-playbook -i inventories/<environment> {named(path)}" in header
-    told = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header)
+    told = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header.replace(",\n#", ","))
     assert told, "names no tags"
     tags = set(tags_below(load(path), path.parent))
     imported = re.findall(r"import_playbook: (\S+)", path.read_text(encoding="utf-8"))
@@ -339,7 +339,7 @@ def test_playbook_says_on_top_how_to_run_it(path):
     assert (told[1] or "").split(" and ") == (imported or [""])
     # that is not what a playbook is for, whatever its tags
     unnamed = {"always", "never", *(name.removesuffix(".yml") for name in AROUND)} - {path.stem}
-    named_tags, listed_tags = set(told[2].split(", ")), tags - unnamed
+    named_tags, listed_tags = set(told[2].split(", ")) - unnamed, tags - unnamed
     assert named_tags < listed_tags if imported else named_tags == listed_tags
 
 

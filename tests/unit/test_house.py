@@ -26,6 +26,8 @@ MORE = {
     "plugin_utils/app_env": {"redis"},  # how a client finds a server goes by the mode of its deployment
     "plugin_utils/firewall": {"redis", "citus"},
     "plugin_utils/doctor": {"redis", "citus", "app_env"},  # what an application's .env has to be
+    # The models are the top layer. No domain imports them.
+    "plugin_utils/model": {"redis", "citus", "cache", "backup", "app_env", "app_example", "doctor", "monitoring"},
 }
 
 
@@ -63,14 +65,14 @@ def test_packages_import_what_is_below_them():
             kind, domain = target[:2]
             if parts[0] == "module_utils" and kind != "module_utils":
                 wrong.append((path.name, target))
-            own = {parts[1], "host", *(["common"] if kind == "plugin_utils" else [])}
+            own = {parts[1], "host", *(["common", "ansible_compat"] if kind == "plugin_utils" else [])}
             if domain not in own | MORE.get("/".join(parts[:2]), set()):
                 wrong.append(("/".join(parts), "/".join(target)))
     assert wrong == []
 
 
 def test_what_everybody_imports_imports_nobody():
-    floors = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host"}}
+    floors = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
     wrong = [
         ("/".join(parts), "/".join(target))
         for path, parts in modules().items()
@@ -109,7 +111,12 @@ def test_a_host_of_the_oldest_python_reads_every_annotation():
 
 
 def test_shared_code_is_in_packages():
-    assert [path.name for kind in SHARED for path in (PLUGINS / kind).glob("*.py") if path.name != "__init__.py"] == []
+    assert {path.stem for kind in SHARED for path in (PLUGINS / kind).glob("*.py")} <= {"__init__", "ansible_compat"}
+
+
+def test_only_ansible_compat_uses_the_internals_of_ansible():
+    pattern = re.compile(r"ansible\._internal|raw_get|_variable_manager|\._engine\b|import gc\b")
+    assert [path.name for path in modules() if pattern.search(path.read_text("utf-8"))] == ["ansible_compat.py"]
 
 
 def test_packages_ship_nothing_of_their_own():

@@ -288,8 +288,3 @@ def _describe_template_error(error):
     is_literal = "Syntax error" in text and " named " not in text
     hint = "; put !unsafe before a string that is not a template" if is_literal else ""
     return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}{hint}"
-
-
-def raw(hostvars, name):
-    """Return the variables of a host as they are written; those of a plain mapping as they are."""
-    return getattr(hostvars, "raw_get", hostvars.get)(name)

@@ -9,7 +9,7 @@ OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
 def rendered(action, task_vars, files, role=None):
-    """Return the files (see model.managed_file) with `content` instead of `template`, `vars` and `source`.
+    """Return the files (see model.base.managed_file) with `content` instead of `template`, `vars` and `source`.
 
     `template` is relative to the templates/ of `role`, or else of the task's role, and may include files from there
     or from the collection's templates/. `vars` are additional variables for it. `source` is a file on the controller.

@@ -3,11 +3,11 @@
 from pathlib import Path
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema, tls, variables
 

@@ -1,5 +1,5 @@
 ---
-# Derived values. See plugins/plugin_utils/app_env/model.py.
+# Derived values. See plugins/plugin_utils/model/app_env.py.
 __app_env_services: "{{ lookup('cistern.core.spec', 'app_env.services') }}"
 __app_env_errors: "{{ lookup('cistern.core.spec', 'app_env.errors') }}"
 __app_env_missing_authorities: "{{ lookup('cistern.core.spec', 'app_env.missing_authorities') }}"

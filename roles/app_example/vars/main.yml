@@ -1,7 +1,7 @@
 ---
 __app_example_dir: /opt/chat
 
-# Derived values. See plugins/plugin_utils/app_example/model.py.
+# Derived values. See plugins/plugin_utils/model/app_example.py.
 __app_example_errors: "{{ lookup('cistern.core.spec', 'app_example.errors') }}"
 __app_example_release: "{{ lookup('cistern.core.spec', 'app_example.release') }}"
 

@@ -1,5 +1,5 @@
 ---
-# Derived values. See plugins/plugin_utils/cache/model.py.
+# Derived values. See plugins/plugin_utils/model/cache.py.
 __cache_data_files: "{{ lookup('cistern.core.spec', 'cache.data_files') }}"
 __cache_warm_request: "{{ lookup('cistern.core.spec', 'cache.warm_request') }}"
 __cache_warm_connection: "{{ lookup('cistern.core.spec', 'cache.warm_connection') }}"

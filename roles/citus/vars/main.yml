@@ -1,5 +1,5 @@
 ---
-# Each lookup returns a part of the model in plugins/plugin_utils/citus/model.py, and is evaluated at each use.
+# Each lookup returns a part of the model in plugins/plugin_utils/model/citus.py, and is evaluated at each use.
 
 __citus_needs_run: "{{ lookup('cistern.core.spec', 'citus.needs_run') }}"
 __citus_node: "{{ lookup('cistern.core.spec', 'citus.node') }}"

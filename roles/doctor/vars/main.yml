@@ -1,5 +1,5 @@
 ---
-# Derived values. See plugins/plugin_utils/doctor/model.py.
+# Derived values. See plugins/plugin_utils/model/doctor.py.
 __doctor_services: "{{ lookup('cistern.core.spec', 'doctor.services') }}"
 
 # The default thresholds of the findings. Each name ends in its unit; a share is a fraction of 1.

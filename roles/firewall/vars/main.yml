@@ -1,5 +1,5 @@
 ---
-# See plugins/plugin_utils/firewall/model.py.
+# See plugins/plugin_utils/model/firewall.py.
 __firewall_state: "{{ lookup('cistern.core.spec', 'firewall.state') }}"
 __firewall_refusal: "{{ lookup('cistern.core.spec', 'firewall.refusal') }}"
 __firewall_election: "{{ lookup('cistern.core.spec', 'firewall.election') }}"

@@ -1,5 +1,5 @@
 ---
-# See plugins/plugin_utils/monitoring/model.py.
+# See plugins/plugin_utils/model/monitoring.py.
 __monitoring_state: "{{ lookup('cistern.core.spec', 'monitoring.state') }}"
 __monitoring_prerequisites: "{{ lookup('cistern.core.spec', 'monitoring.prerequisites') }}"
 __monitoring_units: "{{ lookup('cistern.core.spec', 'monitoring.units') }}"

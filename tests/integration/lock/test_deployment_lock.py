@@ -20,9 +20,10 @@ def start(tmp_path):
     [lock] = yaml.safe_load((ROOT / "roles/redis/tasks/lock.yml").read_text())
     lock["cistern.core.deployment_lock"] |= {"directory": f"{tmp_path}/{{{{ __redis_lock.host }}}}", "duration": 20}
     work = {"ansible.builtin.raw": f"until test -e {tmp_path}/finish; do sleep .2; done; false", "changed_when": False}
-    variables = {"__redis_check": {"members": {"cache": {"instances": [*hosts]}}}, "__redis_lock_targets": ["cache"]}
+    check = {"ansible.builtin.set_fact": {"__redis_check": {"members": {"cache": {"instances": [*hosts]}}}}}
+    play = {"hosts": "all", "vars": {"__redis_lock_targets": ["cache"]}, "tasks": [check, lock, lock, work]}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
-    (tmp_path / "play.yml").write_text(yaml.dump([{"hosts": "all", "vars": variables, "tasks": [lock, lock, work]}]))
+    (tmp_path / "play.yml").write_text(yaml.dump([play]))
     yield lambda *options: plays.Play([f"{tmp_path}/play.yml", "-i", f"{tmp_path}/hosts.json", *options])
     (tmp_path / "finish").touch()
 

@@ -2,8 +2,8 @@
 
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.app_example.model import SPECS
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import program_release
+from ansible_collections.cistern.core.plugins.plugin_utils.model.app_example import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_release
 from messages import Message
 
 GROUPS = {"redis": ["cache1"], "citus_coordinator": ["db1"]}

@@ -11,12 +11,12 @@ import types
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.filter.programs import program_files
 from ansible_collections.cistern.core.plugins.module_utils.backup import __main__ as program
 from ansible_collections.cistern.core.plugins.module_utils.backup import job as jobs
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import LEFT, Job
 from ansible_collections.cistern.core.plugins.modules import redis_backup
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_files
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC

@@ -9,10 +9,10 @@ from pathlib import Path
 import local_role
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import model
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 from case_files import Cases
 from messages import codes_in, expected
 

@@ -29,7 +29,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatti
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import advise
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_files
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, raises

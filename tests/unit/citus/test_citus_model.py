@@ -5,12 +5,14 @@ import json
 import local_role
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup_model, package_model, server_model
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.model import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_backup as backup_model
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_server as server_model
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
 
 # The play also has the host `cache`, which is not a node.
 NODES = [

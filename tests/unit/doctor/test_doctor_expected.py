@@ -2,7 +2,8 @@
 
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected, model
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
+from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor as model
 
 
 def variables(groups=None, **own):

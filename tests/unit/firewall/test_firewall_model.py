@@ -2,7 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall.model import SPECS, UNIT_FILE
+from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS, UNIT_FILE
 from local_role import render_file, resolve
 
 DOORS = [{"port": 6379, "what": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]

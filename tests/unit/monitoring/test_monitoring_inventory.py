@@ -12,9 +12,9 @@ import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import Host, reachable
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import THRESHOLDS
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, expected

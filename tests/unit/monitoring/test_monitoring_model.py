@@ -5,7 +5,7 @@ import json
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.model import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import SPECS
 from local_role import render_file, resolve
 from messages import Message
 

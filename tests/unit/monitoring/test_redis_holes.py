@@ -7,8 +7,8 @@ import sys
 import time
 
 import pytest
-from ansible_collections.cistern.core.plugins.filter.programs import program_files
 from ansible_collections.cistern.core.plugins.module_utils.monitoring import redis_holes
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
 
 KNOWN = {**advisories.load(), "date": "2026-12-24"}

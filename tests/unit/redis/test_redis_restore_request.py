@@ -6,16 +6,15 @@ import types
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.filter.restore import (
-    FilterModule,
-    redis_backup_lines,
-    redis_restore_families,
-    redis_restore_source,
-)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError, WrongPassword
 from ansible_collections.cistern.core.plugins.modules import redis_restore
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import (
+    describe_source,
+    format_backups,
+    select_families,
+)
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -235,7 +234,7 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
     ],
 )
 def test_families_are_those_that_are_named(names, only, without):
-    assert redis_restore_families(names, DECLARED) == {"only": only, "without": without, "errors": []}
+    assert select_families(names, DECLARED) == {"only": only, "without": without, "errors": []}
 
 
 @pytest.mark.parametrize(
@@ -251,17 +250,17 @@ def test_families_are_those_that_are_named(names, only, without):
     ],
 )
 def test_a_family_that_is_not_there_is_told(names, error):
-    found = redis_restore_families(f"unread_count,{names}", DECLARED)
+    found = select_families(f"unread_count,{names}", DECLARED)
     assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
     assert (found["only"], found["without"]) == (["unread_count:[^:]+"], [])
 
 
 def test_each_wrong_family_is_told():
-    assert len(redis_restore_families("a1b2,-c3d4", None)["errors"]) == 2
+    assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
 
 
 def test_a_family_is_restored_by_the_keys_that_it_has():
-    [only] = redis_restore_families("pictures", DECLARED)["only"]
+    [only] = select_families("pictures", DECLARED)["only"]
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 
@@ -275,7 +274,7 @@ def test_the_repository_of_another_deployment_is_handed_over_with_its_secrets():
         "known_hosts": "vault.example.net ssh-ed25519 x",
         "schedule": "daily",
     }
-    assert redis_restore_source(declared) == {
+    assert describe_source(declared) == {
         "repository": declared["repository"],
         "environment": {"A": "b"},
         "known_hosts": declared["known_hosts"],
@@ -285,7 +284,7 @@ def test_the_repository_of_another_deployment_is_handed_over_with_its_secrets():
 
 
 def test_a_repository_without_a_key_is_handed_over_too():
-    found = redis_restore_source({"repository": "/srv/backup", "password": "x", "environment": None})
+    found = describe_source({"repository": "/srv/backup", "password": "x", "environment": None})
     assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
     assert found["repository.password"] == "x\n"
 
@@ -298,14 +297,14 @@ def test_the_filters_are_found_by_their_names():
 
 def test_a_list_has_a_line_for_each_backup():
     taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
-    assert redis_backup_lines([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
-    [line] = redis_backup_lines([taken])
+    assert format_backups([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
+    [line] = format_backups([taken])
     assert re.search(r"3810fb4c +2026-11-28 12:00:00 UTC +7 .* 1\.5 .* 7\.0\.15 .*redis2", line)
     variants = [{**taken, "verified": verified, "kept": kept} for verified in (0, 1.0) for kept in (False, True)]
-    lines = redis_backup_lines(variants)
+    lines = format_backups(variants)
     assert lines[0] == line and len(set(lines)) == 4 and all(each.startswith(line) for each in lines)
     # A snapshot from another program has no tags.
-    [untagged] = redis_backup_lines([{"id": "3810fb4c", "at": NOON}])
+    [untagged] = format_backups([{"id": "3810fb4c", "at": NOON}])
     assert untagged.startswith("3810fb4c  2026-11-28 12:00:00 UTC") and untagged.count("?") == 3
 
 

@@ -1,5 +1,5 @@
 ---
-# The desired state, from plugins/plugin_utils/redis/model.py. Each part is evaluated when a task uses it.
+# The desired state, from plugins/plugin_utils/model/redis.py. Each part is evaluated when a task uses it.
 
 # -- The Redis instance
 # conf, port, deployment, is_linked, is_cluster, is_leader and the derived passwords

@@ -9,8 +9,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import trusted_authorities
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
 
 PROGRAM_DIRECTORY = "/usr/local/lib/cistern"

@@ -1,13 +1,6 @@
 """What apt is asked to install, and which directives a series takes only at its start."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.filter.redis import (
-    redis_batches,
-    redis_declared_users,
-    redis_lines,
-    redis_mode,
-    redis_users,
-)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import immutable
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages as redis_packages
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
@@ -83,55 +76,3 @@ def test_each_series_has_its_own_list():
 @pytest.mark.parametrize("version, series", [("7.0.15", "7.0"), ("7.3.0", "7.2"), ("9.1.0", "8.0"), ("", None)])
 def test_a_version_between_two_series_is_taken_for_the_older(version, series):
     assert immutable({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == ([series] if series else [])
-
-
-def test_programs_are_users_where_they_are_wanted():
-    programs = {
-        "cistern-a": {"wanted": True, "rules": "+ping", "sentinel_rules": "+info"},
-        "cistern-b": {"wanted": False, "rules": "+get"},
-        "cistern-c": {"wanted": True, "rules": "+get ~*"},
-    }
-    a = {"name": "cistern-a", "rules": "+ping", "path": "/etc/cistern/cistern-a.password"}
-    assert redis_users(programs, "rules") == [
-        a,
-        {"name": "cistern-c", "rules": "+get ~*", "path": "/etc/cistern/cistern-c.password"},
-    ]
-    assert redis_users(programs, "sentinel_rules") == [{**a, "rules": "+info"}]
-    programs["cistern-a"]["sentinel_rules"] = ""
-    assert redis_users(programs, "sentinel_rules") == []
-
-
-def of(deployment, configured=None, observed=None):
-    instance = {"instance": {"role": observed} if observed else {}}
-    return {
-        "redis_deployment": deployment,
-        "__redis_configured": {"role": configured} if configured else None,
-        "__redis_observed": instance,
-    }
-
-
-def test_one_of_each_deployment_restarts_at_a_time_and_its_primary_last():
-    hosts = {
-        "a": of("cache", "primary", "replica"),
-        "b": of("cache", None, "replica"),
-        "c": of("cache", "replica", "primary"),
-        "d": of("single"),
-        # nobody has said what it is, so it is the last
-        "e": of("other"),
-        "f": of("other", "replica"),
-    }
-    assert redis_batches(list(hosts), hosts) == {"b": 0, "c": 1, "a": 2, "d": 0, "f": 0, "e": 1}
-
-
-def test_lines_and_modes_are_those_of_the_collection():
-    assert redis_lines({"save": [], "appendonly": True}) == ["appendonly yes", 'save ""']
-    assert redis_mode("sentinel")["has_sentinels"] and not redis_mode("replication")["has_sentinels"]
-
-
-@pytest.mark.parametrize(
-    ("cache", "has"), [(True, True), ("yes", True), (False, False), ("no", False), ("false", False)]
-)
-def test_a_user_has_the_cache_where_a_text_says_so_too(cache, has):
-    """An inventory in INI and -e make texts of true and false."""
-    [user] = redis_declared_users([{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}], {})
-    assert (user["rules"] != "+ping") == has

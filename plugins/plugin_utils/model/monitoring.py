@@ -4,9 +4,9 @@ import json
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 
-THRESHOLDS = role_files.load(Path(__file__).with_name("data") / "thresholds.yml")
+THRESHOLDS = role_files.load(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
 
 NODE_EXPORTER = "prometheus-node-exporter.service"
 REDIS_EXPORTER = "prometheus-redis-exporter.service"

@@ -1,22 +1,21 @@
-"""The parts that playbooks/site.yml reads: one observation per host for all roles, and the hosts that need each role."""
-
-import importlib
+"""The parts that site.yml and preflight.yml read."""
 
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.plugin_utils.common.due import due
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model
+from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, citus, firewall, monitoring, redis
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
-ROLES = ("firewall", "redis", "citus", "cache", "monitoring")
+MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, "monitoring": monitoring}
 GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 
 
 def list_hosts(groups):
     """Return {role: the hosts that it manages}."""
-    redis = [*groups["redis"], *groups["redis_sentinel"]]
-    machines = [*redis, *groups["citus"], *groups["monitoring"]]
+    of_redis = [*groups["redis"], *groups["redis_sentinel"]]
+    machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
     return {
         "firewall": machines,
-        "redis": redis,
+        "redis": of_redis,
         "citus": groups["citus"],
         "cache": groups["redis"],
         "monitoring": machines if groups["monitoring"] else [],
@@ -27,8 +26,8 @@ def list_observations(variables):
     """Return the `requests` option of cistern.core.observe."""
     hosts = list_hosts(variables["groups"])
     return [
-        importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.{role}.model").SPECS["observation"](variables)
-        for role in ROLES
+        model.SPECS["observation"](variables)
+        for role, model in MODELS.items()
         if variables["inventory_hostname"] in hosts[role]
     ]
 
@@ -54,8 +53,8 @@ def select_changing_hosts(variables):
         }
     )
     selected = {role: sorted({*changing} & {*hosts}) for role, hosts in managed.items()}
-    firewall = {"firewall", "firewall_left"}
-    selected["firewall"] = [host for host in changing if any(map(observed[host].get("due", {}).get, firewall))]
+    parts = {"firewall", "firewall_left"}
+    selected["firewall"] = [host for host in changing if any(map(observed[host].get("due", {}).get, parts))]
     # A Citus cluster changes as a whole or not at all.
     if any("due" not in observed[host] for host in observed.keys() & cluster):
         selected["citus"] = []

@@ -4,7 +4,7 @@ from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import endpoint_of
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
 CHECK, OBSERVED = "__citus_check", "__citus_observed"
 SOCKET_DIR = "/var/run/postgresql"

@@ -5,9 +5,9 @@ from functools import cached_property
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.backup_model import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import ClusterModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.server_model import ServerModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import ServerModel
 
 RESTORE_OBSERVED = "__citus_restore_observed"
 RESTORE_PHASES = (

@@ -4,12 +4,13 @@ import ipaddress
 from functools import cached_property
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import due, package_model
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.backup_model import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import CHECK, COMMON_NAME, ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, issued
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, COMMON_NAME, ClusterModel
 
 TLS_DIR = "/etc/ssl/cistern-citus"
 HOST_CA = f"{TLS_DIR}/ca.crt"

@@ -3,9 +3,9 @@
 import re
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import ClusterModel
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"

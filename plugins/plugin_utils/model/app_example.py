@@ -4,10 +4,10 @@ import functools
 import os
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.model import Application
 from ansible_collections.cistern.core.plugins.plugin_utils.app_example import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file, program_release
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
+from ansible_collections.cistern.core.plugins.plugin_utils.model.app_env import Application
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_release
 
 SOURCES = (
     "examples/chat/app",

@@ -6,12 +6,12 @@ from functools import cached_property
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import (
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
     SOCKET_DIR,
     ClusterModel,
     select_endpoint,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file, program_files
 
 DEFAULTS = {
     "full": "weekly",

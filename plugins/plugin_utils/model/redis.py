@@ -1,14 +1,14 @@
 """The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import model as firewall
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.given import check_delivery
 from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import lock_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.backup_model import Backup
+from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import RedisHost, RedisInstance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.sentinel_model import Sentinel
 
 DEFAULT_GRACE_SECONDS = 300
 

@@ -4,8 +4,8 @@ import hashlib
 import json
 
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import FIREWALL as UNIT_FILE
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file
 
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"

@@ -13,9 +13,9 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns im
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import RedisInstance
 
 DEFAULTS = {
     "schedule": "hourly",
@@ -347,5 +347,3 @@ def _format_backup(snapshot):
     if snapshot.get("lacks"):
         more += f", not whole: without {slots.shown(snapshot['lacks'])}"
     return f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{more}"
-
-

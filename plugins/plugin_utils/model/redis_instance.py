@@ -7,9 +7,15 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights as cache_rights
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file, program_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, packages
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema, tls, users
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
+    certificates,
+    instance,
+    packages,
+    schema,
+    tls,
+    users,
+)
 
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
 # The template fills in the suite, because it is the release that the host reports.
@@ -614,5 +620,8 @@ class RedisInstance(RedisHost):
 
     def _is_primary(self, host):
         """A host whose role is unknown counts as a primary, so it restarts last."""
-        results = (self.get_result("__redis_configured", host), self.get_result("__redis_observed", host).get("instance"))
+        results = (
+            self.get_result("__redis_configured", host),
+            self.get_result("__redis_observed", host).get("instance"),
+        )
         return next((result["role"] for result in results if "role" in (result or {})), "primary") == "primary"

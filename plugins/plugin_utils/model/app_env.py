@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates i
     signing_authority,
     trusted_authorities,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import Model, managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 
 CERTIFICATE_DAYS = 397

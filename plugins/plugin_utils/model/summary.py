@@ -44,7 +44,9 @@ def _describe_redis(inventory, deployment, problems):
         members |= inventory.get_result(host, "__redis_verified").get("members", {})
     if not members:
         return []
-    roles = {role: [host for host in hosts if members.get(host, {}).get("role") == role] for role in ("primary", "replica")}
+    roles = {
+        role: [host for host in hosts if members.get(host, {}).get("role") == role] for role in ("primary", "replica")
+    }
     unknown = [host for host in hosts if host not in {*roles["primary"], *roles["replica"]}]
     fields = {
         "Primary": ", ".join(roles["primary"]) or "unknown",
@@ -87,7 +89,7 @@ def _describe_citus(inventory, cluster, problems):
         "Coordinator": coordinator["host"],
         "Workers": ", ".join(node["host"] for node in nodes if node["host"] != coordinator["host"]) or "none",
         "Version": ", ".join(sorted(filter(None, versions))),
-        "Connect": f"psql -h {coordinator['address']} -p {coordinator['port']} -U {cluster['role']} {cluster['database']}",
+        "Connect": "psql -h {address} -p {port} -U {role} {database}".format(**cluster, **coordinator),
     }
     health = _format_health(problems, ["Citus", *(node["host"] for node in nodes)])
     return _format(f"Citus database {cluster['database']}: {health}", fields)

@@ -5,10 +5,8 @@ import os.path
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.common.model import managed_file
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model import (
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import managed_file
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
     CONFIG_DIRECTORY,
     DROP_IN_TEMPLATES,
     TLS_PROTOCOLS,
@@ -16,6 +14,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance_model 
     is_ip_address,
     local_user,
 )
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
 # {directive: (variable, installed script)}

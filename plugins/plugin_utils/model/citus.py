@@ -1,10 +1,10 @@
 """The parts of the Citus model that tasks read with lookup('cistern.core.spec', 'citus.PART')."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.backup_model import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.cluster_model import ClusterModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.operations import RestoreModel, RotationModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.package_model import PackageModel
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.server_model import ServerModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_operations import RestoreModel, RotationModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_package import PackageModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import ServerModel
 
 SPECS = {
     "needs_run": lambda variables: ClusterModel(variables).needs_run(),

@@ -1,0 +1,185 @@
+"""The Redis role's model: values that the integration tests do not cover, and the conditions of tasks."""
+
+import pytest
+from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.plugin_utils.model import site, summary
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import COMPUTED
+from local_role import resolve
+from messages import Message
+
+PASSWORD = "a password of the tests"
+
+
+def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
+    """Return the variables of a host after redis_check. `hosts` is {name: variables}."""
+    hosts = {
+        name: {"ansible_host": f"192.0.2.{number}", "redis_password": PASSWORD, **variables}
+        for number, (name, variables) in enumerate(hosts.items(), 1)
+    }
+    host, groups = host or next(iter(hosts)), groups or {"redis": list(hosts)}
+    known = resolve("redis", host, hosts, groups, **play).inventory
+    instances = [instance.read(known, name) for name in groups["redis"]]
+    declared = deployments.deployments(instances, [], schema.options())
+    check = {
+        "deployments": declared,
+        "instances": groups["redis"],
+        "sentinels": deployments.sentinels(declared),
+        "members": deployments.list_members(instances, declared),
+        "machines": inventory.machines(instances, hosts),
+        "leaving": {"instances": {}, "sentinels": []},
+        "claims": {},
+    }
+    registers = {name: {"__redis_check": check, **(registers or {}).get(name, {})} for name in hosts}
+    return resolve("redis", host, hosts, groups, registers, **play)
+
+
+def replicated(names, deployment="cache", mode="replication"):
+    return dict.fromkeys(names, {"redis_deployment": deployment, "redis_mode": mode})
+
+
+@pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
+def test_validation_assumes_the_defaults_of_the_role(variables):
+    model = RedisInstance(resolve_checked({"a": variables}))
+    validated, options = model.validated, schema.options()
+    assert {
+        "redis_address": validated.address(),
+        "redis_bind": validated.bind(),
+        "redis_data_dir": validated.data_dir(),
+        "redis_log_file": validated.log_file(),
+        "redis_ca_dir": validated.authority,
+        "redis_tls_port": validated.tls_port(options),
+        "redis_sentinel_bind": validated.sentinel_bind(),
+        "redis_sentinel_tls_port": validated.sentinel_tls_port(options),
+        "redis_sentinel_password": validated.sentinel_password(),
+    }.items() <= {name: model[name] for name in options if name in model.variables}.items()
+
+
+@pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
+def test_validation_rejects_every_managed_directive(mode):
+    variables = {"redis_mode": mode, "redis_tls": "required", "redis_default_user": False}
+    assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {*COMPUTED, *tls.COMPUTED}
+
+
+@pytest.mark.parametrize(
+    ("variables", "seconds"),
+    [
+        ({"redis_mode": "standalone"}, 1),
+        ({"redis_mode": "replication"}, 1),
+        ({"redis_mode": "cluster"}, 10),
+        ({"redis_mode": "sentinel"}, 10),
+        ({"redis_mode": "sentinel", "redis_sentinel_config": {"down-after-milliseconds": 1501}}, 4),
+        ({"redis_mode": "sentinel", "redis_sentinel_config": {"down-after-milliseconds": "30000"}}, 60),
+    ],
+)
+def test_crashed_server_waits_for_twice_the_failure_detection_time(variables, seconds):
+    assert RedisInstance(resolve_checked({"a": variables})).restart_seconds == seconds
+
+
+def test_programs_get_users_only_if_they_are_installed():
+    def list_users(variables, groups=None):
+        model = RedisInstance(resolve_checked({"a": variables}, groups=groups))
+        return [user["name"] for user in model.users]
+
+    groups = {"redis": ["a"], "monitoring": ["a"]}
+    assert list_users({}) == list_users({}, groups) == []
+    assert list_users({"cistern_monitoring": True}, groups) == ["cistern-exporter", "cistern-report"]
+    assert list_users({"redis_backup": {"repository": "/srv/backup", "password": "x"}}) == ["cistern-backup"]
+
+
+@pytest.mark.parametrize(("cache", "expected"), [(True, True), ("yes", True), (False, False), ("no", False)])
+def test_user_gets_the_cache_rules_if_a_string_means_true(cache, expected):
+    users = [{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}]
+    [user] = RedisInstance(resolve_checked({"a": {"redis_users": users}})).users
+    assert (user["rules"] != "+ping") == expected
+
+
+def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
+    hosts = {**replicated("abc"), "d": {"redis_deployment": "single"}, **replicated("ef", "other")}
+    # (role after the change, role before it). The role of e is unknown.
+    roles = {"a": ("primary", "replica"), "b": (None, "replica"), "c": ("replica", "primary"), "f": ("replica", None)}
+    registers = {}
+    for host in hosts:
+        configured, observed = ({"role": role} if role else {} for role in roles.get(host, (None, None)))
+        registers[host] = {
+            "__redis_configured": {"pending": ["restart"], **configured},
+            "__redis_observed": {"instance": observed},
+        }
+
+    def plan(**play):
+        return {host: SPECS["restart"](resolve_checked(hosts, host, registers, **play))["batch"] for host in hosts}
+
+    assert plan() == {"b": 0, "c": 1, "a": 2, "d": 0, "f": 0, "e": 1}
+    assert plan(ansible_play_hosts=[*"acdef"]) == {"a": -1, "b": -1, "c": -1, "d": 0, "f": 0, "e": 1}
+    assert {*plan(redis_restart_policy="report").values()} == {-1}
+
+
+def test_ignores_the_plan_of_an_earlier_play():
+    earlier = {"__redis_due": {"id": "earlier", "deployments": {"sessions": {}}}}
+    assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
+
+
+def test_rejects_a_host_outside_the_group():
+    with pytest.raises(AnsibleError, match="REDIS_HOST_NOT_IN_GROUP"):
+        SPECS["observation"](resolve_checked({"a": {}, "b": {}}, "b", groups={"redis": ["a"]}))
+
+
+@pytest.mark.parametrize(
+    ("mode", "batch", "playing", "is_refused"),
+    [("replication", "a", "ab", True), ("replication", "a", "a", False), ("standalone", "a", "ab", False)],
+)
+def test_refuses_serial_if_it_splits_a_deployment(mode, batch, playing, is_refused):
+    declared = resolve_checked(replicated("ab", mode=mode))["__redis_check"]["deployments"]
+    errors = list(deployments.find_split_by_serial(declared, batch, playing))
+    assert errors == ([Message("PLAY_SERIAL_UNSUPPORTED", "cache")] if is_refused else [])
+
+
+# a and b replicate, c shares the machine of b, d is alone, and x and y are Citus nodes.
+SITE = {
+    **replicated("ab"),
+    "c": {"redis_deployment": "sessions", "ansible_host": "192.0.2.2"},
+    "d": {"redis_deployment": "queue"},
+    "x": {},
+    "y": {},
+}
+UNREACHABLE = {"unreachable": True}
+
+
+@pytest.mark.parametrize(
+    ("results", "expected"),
+    [
+        ({}, {}),
+        ({"a": {"due": {"instance": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
+        ({"c": {"due": {"cache": True}}}, {"redis": [*"abc"], "cache": [*"abc"]}),
+        ({"d": {"due": {"firewall": True}}}, {"firewall": ["d"], "redis": ["d"], "cache": ["d"]}),
+        ({"d": UNREACHABLE}, {"redis": ["d"], "cache": ["d"]}),
+        ({"y": {"due": {"node": True}}}, {"citus": [*"xy"]}),
+        ({"x": {"due": {"node": True}}, "y": UNREACHABLE}, {}),
+        ({"x": {"due": {"node": True}}, "y": {}}, {"citus": ["x"]}),  # --limit excludes y
+    ],
+)
+def test_site_applies_roles_to_whole_machines_deployments_and_clusters(results, expected):
+    registers = {host: {"__observed": results.get(host, {"due": {"instance": False}})} for host in SITE}
+    variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
+    assert site.select_changing_hosts(variables) == expected
+
+
+def test_summary_prefers_the_roles_after_a_switchover():
+    facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u1"}}}
+    registers = {
+        host: {"__redis_observed": {"facts": facts, "instance": {"role": role}}}
+        for host, role in {"a": "primary", "b": "replica"}.items()
+    }
+
+    def describe(problems=()):
+        lines = summary.describe(resolve_checked(replicated("ab"), registers=registers).inventory, problems)
+        return [" ".join(line.split()) for line in lines]
+
+    assert {"Primary a", "Replicas b", "Version 7.0.15"} <= {*describe()} and describe()[0].endswith("healthy")
+    assert describe(["[X] deployment cache: problem", "[X] deployment other: problem"])[0].endswith("1 warning")
+    members = {"a": {"role": "replica", "version": "7.0.15"}, "b": {"role": "primary", "version": "7.0.15"}}
+    registers["b"]["__redis_verified"] = {"members": members}
+    assert {"Primary b", "Replicas a"} <= {*describe()} and "-h 192.0.2.2 -p 6379" in describe()[-1]
+    assert PASSWORD not in "".join(describe())
