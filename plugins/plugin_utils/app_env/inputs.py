@@ -28,12 +28,13 @@ def read_own(inventory, host):
     return {name: read(inventory, host, name, options[name]["default"]) for name in options if name != "app_env"}
 
 
-def read_settings(inventory, host):
+def read_settings(inventory, host) -> tuple[dict, dict]:
     """Return (app_env, {key: error}). Keys that cannot be evaluated are null in app_env."""
     raw = inventory[host].select_defined("app_env").get("app_env")
     if not isinstance(raw, dict):
         return read(inventory, host, "app_env", {}), {}
-    values, errors = {}, {}
+    values: dict = {}
+    errors = {}
     for key, value in raw.items():
         try:
             values |= inventory[host].evaluate({key: value})
