@@ -13,8 +13,7 @@ class ActionModule(Progress):
         if self._task.check_mode and not boolean(args.get("stop", False)):
             # nothing is sent to the host but the first keys
             args["samples"] = {name: _sample(args["families"][name], path) for name, path in args["files"].items()}
-        self._task.args = args
-        return super().run(tmp, task_vars)
+        return super().execute(args, task_vars)
 
 
 def _sample(family, path):

@@ -26,6 +26,7 @@ MORE = {
     "plugin_utils/app_env": {"redis"},  # how a client finds a server goes by the mode of its deployment
     "plugin_utils/firewall": {"redis", "citus"},
     "plugin_utils/doctor": {"redis", "citus", "app_env"},  # what an application's .env has to be
+    "plugin_utils/app_example": {"app_env"},
     # The models are the top layer. No domain imports them.
     "plugin_utils/model": {"redis", "citus", "cache", "backup", "app_env", "app_example", "doctor", "monitoring"},
 }

@@ -12,7 +12,7 @@ def describe(inventory, problems):
     current = inventory.source.current
     check = current.get("__redis_check", {})
     plan = current.get("__redis_due", {})
-    deployments = (plan if plan.get("id") == check.get("id") else check).get("deployments", {})
+    deployments = (plan if plan and plan.get("id") == check.get("id") else check).get("deployments", {})
     lines = [line for each in deployments.values() for line in _describe_redis(inventory, each, problems)]
     return lines + _describe_citus(inventory, current.get("__citus_check", {}), problems)
 

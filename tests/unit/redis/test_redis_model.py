@@ -59,7 +59,7 @@ def test_validation_assumes_the_defaults_of_the_role(variables):
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 def test_validation_rejects_every_managed_directive(mode):
-    variables = {"redis_mode": mode, "redis_tls": "required", "redis_default_user": False}
+    variables = {"redis_mode": mode, "redis_tls": "required"}
     assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {*COMPUTED, *tls.COMPUTED}
 
 

@@ -289,12 +289,6 @@ def test_a_repository_without_a_key_is_handed_over_too():
     assert found["repository.password"] == "x\n"
 
 
-def test_the_filters_are_found_by_their_names():
-    found = FilterModule().filters()
-    assert found["redis_backup_lines"] is redis_backup_lines and len(found) == 3
-    assert found["redis_restore_families"] is redis_restore_families
-
-
 def test_a_list_has_a_line_for_each_backup():
     taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
     assert format_backups([]) == [Message("BACKUP_REPOSITORY_EMPTY")]

@@ -1,0 +1,113 @@
+"""The Redis role in someone else's project: installed collection, default ansible.cfg, variables in the play."""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import redis
+import yaml
+from messages import Message, messages_in
+from redis.sentinel import Sentinel
+
+pytestmark = pytest.mark.smoke
+
+ROOT = Path(__file__).resolve().parents[3]
+ADDRESSES = [f"10.213.19.{number}" for number in (11, 12, 13)]
+PASSWORD = "a-{secret}-of-the-project"
+
+
+def build_play(hosts="cache_servers", **variables):
+    variables = {"redis_password": "{{ vault_redis_password }}", **variables}
+    roles = [{"role": "cistern.core.redis", "vars": variables}]
+    return {"hosts": hosts, "become": True, "vars_files": ["vault.yml"], "roles": roles}
+
+
+def build_sentinel_play(**settings):
+    return build_play(redis_mode="sentinel", redis_config={"maxmemory": "64mb", **settings})
+
+
+class Project:
+    def __init__(self, directory, inventory):
+        self.directory, self.inventory = directory, inventory
+        self.call("ansible-galaxy", "collection", "build", ROOT)
+        [tarball] = directory.glob("*.tar.gz")
+        self.call("ansible-galaxy", "collection", "install", "--no-deps", "--offline", "-p", "collections", tarball)
+        (directory / "password").write_text("of the vault")
+        (directory / "vault.yml").write_text(yaml.dump({"vault_redis_password": PASSWORD}))
+        self.call("ansible-vault", "encrypt", "--vault-password-file=password", "vault.yml")
+
+    def call(self, *command, fails=False):
+        path = f"{Path(sys.executable).parent}:{os.defpath}"
+        environment = {"PATH": path, "HOME": str(self.directory), "LC_ALL": "C.UTF-8"}
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        done = subprocess.run(command, cwd=self.directory, env=environment, text=True, timeout=900, **pipes)
+        assert bool(done.returncode) == fails, done.stdout
+        assert PASSWORD not in done.stdout
+        return done.stdout
+
+    def run(self, plays, *options, fails=False):
+        (self.directory / "site.yml").write_text(yaml.dump(plays))
+        options = ("-i", self.inventory, "--vault-password-file=password", *options)
+        return self.call("ansible-playbook", "site.yml", *options, fails=fails)
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory, inventory):
+    project = Project(tmp_path_factory.mktemp("project"), inventory)
+    project.first_output = project.run([build_sentinel_play()])
+    return project
+
+
+def connect(address, port=6379, password=PASSWORD):
+    return redis.Redis(address, port, password=password, decode_responses=True, protocol=2, socket_timeout=30)
+
+
+def count_changes(output):
+    return sum(map(int, re.findall(r"changed=(\d+)", output)))
+
+
+def test_role_sets_up_sentinel_from_play_variables(project):
+    options = {"password": PASSWORD, "protocol": 2, "socket_timeout": 30}
+    sentinels = Sentinel([(address, 26379) for address in ADDRESSES], 2, sentinel_kwargs=options, **options)
+    assert sentinels.master_for("redis").set("key", "value")
+    assert [connect(address).config_get("maxmemory")["maxmemory"] for address in ADDRESSES] == [str(64 << 20)] * 3
+    with pytest.raises(redis.AuthenticationError):
+        connect(ADDRESSES[0], password=None).ping()
+
+
+def test_ignores_the_variables_and_groups_of_other_roles(project):
+    """The firewall would block this test's connections, and monitoring would add a user."""
+    assert connect(ADDRESSES[0]).acl_users() == ["default"]
+
+
+def test_default_callback_shows_steps_and_a_summary(project):
+    assert re.search(r"^  h2: \[[A-Z_]+\]", project.first_output, re.MULTILINE)
+    assert re.search(r"Primary +h1\n +Replicas +h2, h3\n", project.first_output)
+
+
+def test_limited_run_is_idempotent_and_resolves_its_peers(project):
+    output = project.run([build_sentinel_play()], "--limit", "h2")
+    assert count_changes(output) == 0 and "healthy" in output
+
+
+def test_default_callback_shows_a_pending_restart_in_check_mode(project):
+    output = project.run([build_sentinel_play(databases=4)], "--check")
+    assert re.search(r"^  h1: .*databases", output, re.MULTILINE)
+    assert connect(ADDRESSES[0]).config_get("databases") == {"databases": "16"}
+
+
+def test_later_play_adds_an_instance_with_its_own_template(project):
+    (project.directory / "templates").mkdir()
+    (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
+    variables = {"redis_instance": "queue", "redis_deployment": "queue", "redis_port": 6380}
+    queue = build_play("h3", **variables, redis_bind=["{{ ansible_host }}"], redis_conf_template="own.j2")
+    project.run([build_sentinel_play(), queue])
+    assert connect(ADDRESSES[2], 6380).config_get("hz") == {"hz": "25"}
+    assert connect(ADDRESSES[2]).config_get("hz") == {"hz": "10"}
+
+    (project.directory / "templates/own.j2").write_text("port 6380\n")
+    output = project.run([queue], fails=True)
+    assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in messages_in(output) and count_changes(output) == 0

@@ -1,0 +1,95 @@
+"""The roles in other people's plays, through ansible-playbook. The hosts are unreachable: validation must come first."""
+
+import json
+import re
+
+import plays
+import pytest
+import yaml
+from messages import Message, messages_in
+
+PASSWORD = "long-enough-for-the-check"
+VALID = {"redis_password": PASSWORD, "redis_mode": "sentinel"}
+VALIDATE = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
+HOSTS = {
+    f"h{number}": {"ansible_host": f"127.0.9.{number}", "ansible_port": 1, "redis_address": f"192.0.2.{number}"}
+    for number in (1, 2, 3)
+}
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Return a function that runs a play on the group `caches`, or a shipped playbook, and returns the output."""
+
+    def run(play, *options, groups=None, fails=False):
+        (tmp_path / "hosts.json").write_text(json.dumps(groups or {"caches": {"hosts": HOSTS}}))
+        if isinstance(play, dict):
+            (tmp_path / "play.yml").write_text(yaml.dump([{"hosts": "caches", "gather_facts": False, **play}]))
+        path = f"{tmp_path}/play.yml" if isinstance(play, dict) else f"playbooks/{play}.yml"
+        process = plays.Play([path, "-i", f"{tmp_path}/hosts.json", *options])
+        output = process.communicate(120)[0]
+        assert bool(process.returncode) == fails, output
+        return output
+
+    return run
+
+
+SHORT = {"redis_password": "abc"}
+ROLE = "cistern.core.redis"
+
+
+@pytest.mark.parametrize(
+    "play",
+    [
+        {"vars": SHORT, "roles": [ROLE]},
+        {"roles": [{"role": ROLE, "vars": SHORT}]},
+        {"roles": [{"role": ROLE, **SHORT}]},
+        {"tasks": [{"include_role": {"name": ROLE}, "vars": SHORT}]},
+        {"tasks": [{"set_fact": SHORT, "when": "inventory_hostname == 'h3'"}, {"import_role": {"name": ROLE}}]},
+    ],
+    ids=["play", "role_vars", "role_parameter", "include_role", "fact_of_one_host"],
+)
+def test_validates_an_override_from_any_source(run, play):
+    output = run(play, groups={"caches": {"hosts": HOSTS, "vars": {"redis_password": PASSWORD}}}, fails=True)
+    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in messages_in(output)
+
+
+def test_peers_outside_the_limit_get_play_variables_in_order_of_precedence(run):
+    hosts = {**HOSTS, "h3": {**HOSTS["h3"], "offset": 3, "redis_port": 1}}
+    variables = {**VALID, "redis_port": "{{ 7000 + offset | default(0) }}"}
+    show = {"debug": {"msg": "ports={{ __redis_check.deployments.redis.nodes | map(attribute='port') | join(',') }}"}}
+    output = run({"vars": variables, "tasks": [VALIDATE, show]}, "--limit", "h2", groups={"caches": {"hosts": hosts}})
+    assert "ports=7000,7000,7003" in output
+
+
+@pytest.mark.parametrize(
+    ("keywords", "code"),
+    [({"serial": 1}, "PLAY_SERIAL_UNSUPPORTED"), ({"strategy": "free"}, "PLAY_STRATEGY_UNSUPPORTED")],
+)
+def test_refuses_play_keywords_before_contacting_a_host(run, keywords, code):
+    output = run({**keywords, "vars": VALID, "roles": [ROLE]}, fails=True)
+    assert Message(code) in messages_in(output) and "UNREACHABLE" not in output
+
+
+def test_explains_start_at_task(run):
+    output = run({"vars": VALID, "roles": [ROLE]}, "--start-at-task", "Inspect the host", fails=True)
+    assert "[ROLE_TASKS_SKIPPED]" in output
+
+
+def test_lists_the_documented_tags(run):
+    output = run({"roles": [ROLE]}, "--list-tags")
+    assert {"redis", "redis_install", "redis_configure", "redis_sentinel"} <= {*re.findall(r"\w+", output)}
+
+
+def test_accepts_the_implicit_localhost(run):
+    run({"hosts": "localhost", "vars": {"redis_password": PASSWORD, "redis_tls": "required"}, "tasks": [VALIDATE]})
+
+
+@pytest.mark.parametrize("playbook", ["site", "redis", "redis_check", "citus", "doctor"])
+def test_playbook_fails_without_its_group(run, playbook):
+    assert "[INVENTORY_GROUP_MISSING]" in run(playbook, fails=True)
+
+
+def test_playbook_gathers_the_facts_that_variables_use(run):
+    variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": "{{ ansible_memtotal_mb // 4 }}mb"}}
+    run("redis_check", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
