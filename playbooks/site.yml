@@ -75,12 +75,16 @@
             __site_hosts: "{{ lookup('cistern.core.spec', 'site.changing_hosts') }}"
           run_once: true
 
-    # The roles' tasks have their own tags. These are repeated here for --list-tags.
+    # --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
+    - name: Declare the tags of the roles
+      ansible.builtin.meta: noop
+      tags: [firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install,
+             citus_configure, citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring]
+
     - name: Apply the roles
       ansible.builtin.include_tasks: tasks/apply_roles.yml
       when: __site_hosts != {}
-      tags: [always, firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install,
-             citus_configure, citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring]
+      tags: [always]
 
     - name: Report the result
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}

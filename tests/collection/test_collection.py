@@ -98,7 +98,7 @@ def test_the_tarball_has_what_is_used_and_nothing_else(tarball):
 # -- what an operator does with it
 
 
-@pytest.mark.parametrize("kind", ["module", "filter", "role", "callback"])
+@pytest.mark.parametrize("kind", ["module", "filter", "lookup", "role", "callback"])
 def test_ansible_doc_answers(kind, installed):
     names = json.loads(installed.run("ansible-doc", "-t", kind, "-l", "-j", "cistern.core"))
     told = installed.run("ansible-doc", "-t", kind, "-j", *names)
@@ -108,8 +108,8 @@ def test_ansible_doc_answers(kind, installed):
 
 def test_the_site_can_be_imported(installed):
     listed = installed.play("- import_playbook: cistern.core.site\n", "--list-tasks")
-    assert len(re.findall(r"^  play #", listed, re.MULTILINE)) > 5
-    assert "TAGS: [citus" in listed
+    assert len(re.findall(r"^  play #", listed, re.MULTILINE)) == 2
+    assert "citus_tables" in listed
 
 
 def test_the_check_of_an_inventory_passes(installed):

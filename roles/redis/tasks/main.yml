@@ -17,11 +17,15 @@
   when: inventory_hostname not in __redis_due.due.active + __redis_due.due.reached[-1:]
   tags: [always]
 
-# The included tasks have their own tags. These are repeated here for --list-tags.
+# --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
+- name: Declare the tags of the included tasks
+  ansible.builtin.meta: noop
+  tags: [redis, redis_install, redis_configure, redis_sentinel, redis_backup]
+
 - name: Apply the changes
   ansible.builtin.include_tasks: apply.yml
   when: inventory_hostname in __redis_due.due.active
-  tags: [always, redis, redis_install, redis_configure, redis_sentinel, redis_backup]
+  tags: [always]
 
 - name: Report the result
   cistern.core.health:
