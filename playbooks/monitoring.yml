@@ -8,7 +8,7 @@
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
-  vars: {__cistern_groups: [redis, citus]}
+  vars: {__cistern_groups: [redis, citus, monitoring]}
 
 - name: Provision monitoring
   hosts: ~^(redis|redis_sentinel|citus|monitoring)$

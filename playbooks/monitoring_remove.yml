@@ -9,7 +9,7 @@
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
-  vars: {__cistern_groups: [redis, citus]}
+  vars: {__cistern_groups: [redis, citus, monitoring]}
 
 - name: Monitoring, a removal
   hosts: ~^(redis|redis_sentinel|citus|monitoring)$

@@ -15,3 +15,5 @@ all:
         citus_worker:
           hosts:
             db2.dev.example.com:
+    # The hosts that receive the application's .env file
+    app:

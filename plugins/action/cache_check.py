@@ -4,10 +4,7 @@ import os
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import (
-    hash_tags,
-    model,  # noqa: F401 - compiled once, before Ansible forks
-)
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
@@ -15,6 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema a
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
+from ansible_collections.cistern.core.plugins.plugin_utils.model import cache  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 

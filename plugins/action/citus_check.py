@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model import citus as model  # noqa: F401
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_cluster as cluster_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import HOST_CA
 

@@ -3,7 +3,7 @@
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
-from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor as model  # noqa: F401 - compiled before forking
+from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor  # noqa: F401 - compiled before forking
 
 
 class ActionModule(InventoryCheck):

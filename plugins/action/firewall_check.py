@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
 from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors as firewall_doors
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall as model  # noqa: F401 - compiled before forking
+from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance

@@ -105,12 +105,13 @@ class ActionModule(InventoryCheck):
     def _host(self, name, instances, sentinels, levels):
         instance, host_vars = instances.get(name), self.vars["hostvars"][name]
         level = levels.get(instance.values["redis_deployment"], redis_tls.OFF) if instance else ""
-        machine = self.inventory.machine(name)
+        machine, defined = self.inventory.machine(name), host_vars.select_defined(("redis_address", "citus_address"))
+        addresses = [host_vars[variable] for variable in ("redis_address", "citus_address") if variable in defined]
         return monitoring_host.Host(
             name=name,
             machine=machine,
             **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
-            fallback=host_vars.get("redis_address") or host_vars.get("citus_address") or machine[0],
+            fallback=next(filter(None, addresses), machine[0]),
             watches=name in self.vars["groups"].get("monitoring", []),
             instance=self._of_redis(instance, level) if instance else None,
             sentinel=sentinels.get(name) if self._scrapes_sentinel(name) else None,

@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import I
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model import redis as model  # noqa: F401 - compiled once, before Ansible forks
+from ansible_collections.cistern.core.plugins.plugin_utils.model import redis  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters

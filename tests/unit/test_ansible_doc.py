@@ -27,14 +27,13 @@ NAMES = {
     "module": sorted({*ACTIONS, *(path.stem for path in ROOT.glob("plugins/modules/*.py"))}),
     "filter": sorted(FILTERS),
     "role": sorted(path.parents[1].name for path in ROOT.glob("roles/*/meta/argument_specs.yml")),
+    "lookup": ["spec"],
     "callback": sorted(path.stem for path in ROOT.glob("plugins/callback/*.py")),
 }
 # Actions that have no module: the file of that name is their page.
 ON_THE_CONTROLLER = [
     name for name in ACTIONS if "AnsibleModule(" not in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")
 ]
-# What they return depends on files of the controller.
-READ_FILES = {"issued_certificate", "text_of", "trusted_authorities", "program_files"}
 
 
 @cache
@@ -80,10 +79,9 @@ def test_every_entry_point_of_a_role_is_told(name):
 
 
 def test_what_a_playbook_enters_is_told():
-    # parts of redis.yml, whose variables are those of main
-    within = {("redis", "observe"), ("redis", "converge"), ("redis", "sentinel")}
+    within = {("redis", "validate")}  # its variables are those of main
     texts = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("playbooks/*.yml"))
-    entered = set(re.findall(r"name: (?:cistern\.core\.)?(\w+)\n\s+tasks_from: (\w+)", texts))
+    entered = set(re.findall(r"name: (?:cistern\.core\.)?(\w+),?\s+tasks_from: (\w+)", texts))
     assert within < entered
     assert {(role, entry) for role in NAMES["role"] for entry in told("role")[role]["entry_points"]} >= entered - within
 
@@ -116,7 +114,7 @@ def test_options_of_a_filter_are_its_parameters(name):
             assert option.get("default") == parameter.default
 
 
-@pytest.mark.parametrize("name", [name for name in FILTERS if name not in READ_FILES])
+@pytest.mark.parametrize("name", FILTERS)
 def test_the_example_of_a_filter_returns_what_it_says(name):
     each = told("filter")[name]
     [task] = yaml.safe_load(each["examples"])
@@ -127,7 +125,3 @@ def test_the_example_of_a_filter_returns_what_it_says(name):
     returned, said = environment.from_string(message).render(task.get("vars", {})), each["return"]["_value"]
     assert (codes_in(returned) or returned) == (codes_in(said["sample"]) or said["sample"])
     assert type(returned).__name__ == said["type"]
-
-
-def test_those_that_read_files_are_still_there():
-    assert set(FILTERS) > READ_FILES

@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventor
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import OPT_INS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
@@ -66,7 +67,7 @@ def said_of(value):
 def test_defaults_are_what_the_specification_says(role):
     defaults = load(role / "defaults/main.yml")
     main = load(role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-    assert set(defaults) == {name for name, option in main.items() if not option.get("required")}
+    assert set(defaults) == {name for name, option in main.items() if not option.get("required")} - {*OPT_INS}
     for name, value in defaults.items():
         # a number has no words for what it is computed from
         said = main[name].get("default", main[name]["description"])
@@ -180,7 +181,7 @@ def test_template_is_used(path):
     role = role_of(path)
     sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
     # The models compose most paths, so only the base name is searched for.
-    name = re.match(r"[\w-]+", path.name)[0]
+    name = re.match(r"[\w-]+", path.name.removeprefix("cistern-redis-backup-"))[0]
     assert any(name in source.read_text(encoding="utf-8") for source in sources)
 
 
@@ -208,11 +209,11 @@ def test_template_fragment_is_used(path):
 def test_template_says_on_top_what_changes_it(path):
     text, variables = path.read_text(encoding="utf-8"), set(OPTIONS[role_of(path)])
     used = read_by(path, role_of(path))[0]
-    header = re.match(r"(#.*\n)*", text)[0]
+    header = re.match(r"(\{?#.*\n)*", text)[0]
     assert "Cistern" in header
     told = {name for name in variables if re.search(rf"\b{name}\b", header)}
     assert told, "names no variable"
-    assert used & variables <= told
+    assert used & variables - {"family"} <= told  # a timer receives its own `family`
 
 
 # -- modules

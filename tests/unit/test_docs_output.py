@@ -177,8 +177,10 @@ def variables(value):
 @blocks("yaml")
 def test_yaml_can_be_written(page, text):
     value = yaml.safe_load(text)
-    assert isinstance(value, dict)
-    assert [name for name in variables(value) if name not in OPTIONS] == []
+    # A list contains plays or tasks.
+    mappings = [each.get("vars", {}) for each in value] if isinstance(value, list) else [value]
+    assert all(isinstance(each, dict) for each in mappings)
+    assert [name for each in mappings for name in variables(each) if name not in OPTIONS] == []
 
 
 @blocks("python")

@@ -68,13 +68,14 @@ def run_preflight(variables):
         AnsibleError: The groups in __cistern_groups are all empty, or cistern_groups hides hosts from the playbook.
     """
     inventory, names = variables["hostvars"], variables["__cistern_groups"]
+    actual = inventory.source.current["groups"]
     for name in GROUPS_OF_PLAYBOOKS:
-        if hidden := {*inventory.groups[name]} - {*inventory.source.current["groups"].get(name, [])}:
+        if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
             raise AnsibleError(
                 f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks {min(hidden)}. Make the "
                 f"group in cistern_groups a child of {name}, or apply the role in your own play."
             )
-    if not any(inventory.groups[name] for name in names):
+    if not any(map(actual.get, names)):
         raise AnsibleError(
             f"[INVENTORY_GROUP_MISSING] The inventory has no host in the group {' or '.join(names)}, so the playbook "
             "would do nothing. Check the -i option, add the group, or apply the role in your own play."

@@ -6,7 +6,7 @@ argument_specs:
     description:
       - Fails the run if a deployment has no writable primary, no Sentinel quorum, uncovered slots, or an unavailable Citus node or
         shard. Reduced redundancy and failed units are warnings. Contacts no host.
-      - Used by C(playbooks/health.yml), with which the playbooks end.
+      - The last step of the playbooks. It also prints a summary of each deployment.
     options:
       health_strict:
         description: Whether warnings also fail the run. Critical problems always do.

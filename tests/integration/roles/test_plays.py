@@ -1,4 +1,4 @@
-"""The roles in other people's plays, through ansible-playbook. The hosts are unreachable: validation must come first."""
+"""The roles in other plays, through ansible-playbook. The hosts are unreachable, so validation must come first."""
 
 import json
 import re

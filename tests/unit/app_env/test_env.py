@@ -445,7 +445,7 @@ def test_the_file_is_written_once_and_shows_no_secret(tmp_path):
     assert code == 0 and "changed=0" in output, output
 
 
-@pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "APP_NO_DATA_SERVICES")])
+@pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "INVENTORY_GROUP_MISSING")])
 def test_rejects_missing_group(group, error, tmp_path):
     some = groups(tmp_path)
     code, output = play(tmp_path, {name: value for name, value in some.items() if name != group})

@@ -5,9 +5,9 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
-SITE = yaml.safe_load((ROOT / "playbooks/site.yml").read_text(encoding="utf-8"))
+SITE = yaml.safe_load((ROOT / "playbooks/tasks/apply_roles.yml").read_text(encoding="utf-8"))
 
 
 def test_site_configures_citus_before_the_cache():
-    imported = [play.get("ansible.builtin.import_playbook") for play in SITE]
-    assert imported.index("citus.yml") < imported.index("cache.yml")
+    imported = [task["ansible.builtin.include_role"]["name"] for task in SITE if "run_once" not in task]
+    assert imported.index("cistern.core.citus") < imported.index("cistern.core.cache")

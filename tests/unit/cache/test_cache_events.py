@@ -132,11 +132,10 @@ def test_a_count_keeps_few_keys(monkeypatch):
 )
 def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, arguments, variables, error):
     plugin = importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{name}")
-    monkeypatch.setattr(plugin.ActionBase, "run", lambda *_: {})
     instances = {"a": {"deployment": "cache", "addresses": ["127.0.0.1"], "port": 6379}}
     task = mock.Mock(args={"policies": {"cache": POLICY, "media": POLICY}, "instances": instances, **arguments})
     action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
     action._execute_module = mock.Mock()
-    result = action.run(task_vars={"inventory_hostname": "a", "cache_invalidate": "cache", **variables})
+    result = action.execute(task.args, {"inventory_hostname": "a", "cache_invalidate": "cache", **variables})
     assert result["failed"] and messages_in(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]
     action._execute_module.assert_not_called()

@@ -727,11 +727,10 @@ def test_the_terminal_is_told_when_the_page_cannot_be_written(monkeypatch, tmp_p
     plugin = action.ActionModule.__new__(action.ActionModule)
     plugin._task = types.SimpleNamespace(args=args, check_mode=False, async_val=False)
     plugin._loader = types.SimpleNamespace(get_real_file=lambda path: path)
-    monkeypatch.setattr(action.ActionBase, "run", lambda *_words: {})
     monkeypatch.setattr(plugin, "_find_needle", lambda *_words: TEMPLATE, raising=False)
     lines = []
     plugin._display = types.SimpleNamespace(display=lines.append)
-    summary = plugin.run(task_vars={})
+    summary = plugin.execute(args, {})
     assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
     assert lines == list(cache_pages.lines(report))
     # the other file is there all the same

@@ -227,7 +227,7 @@ STEADY, UNAVAILABLE = {"may_recover": False}, {"may_recover": False, "unavailabl
         pytest.param([UNAVAILABLE], False, "a", id="check mode with a limit"),
         pytest.param([UNAVAILABLE, {"may_recover": True}, STEADY], False, "", id="check mode with a pending repair"),
         pytest.param([{"may_recover": True}] * 3, False, "", id="check mode on fresh hosts"),
-        pytest.param([UNAVAILABLE, None, None], True, "", id="first batch"),
+        pytest.param([UNAVAILABLE, None, None], True, "a", id="peers dropped out"),
     ],
 )
 def test_selects_hosts_for_the_final_check(instances, applies, verifiers):
