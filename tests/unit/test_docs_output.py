@@ -171,7 +171,7 @@ def variables(value):
         else:
             if OF_A_ROLE.match(str(name)):
                 yield name
-            yield from variables(below)
+            yield from variables({} if name == "cistern_groups" else below)
 
 
 @blocks("yaml")
