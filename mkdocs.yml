@@ -47,6 +47,7 @@ nav:
   - Getting started:
       - All pages: README.md
       - Overview: overview.md
+      - own-project.md
       - The lab: lab.md
       - testing.md
       - changes.md
