@@ -1,9 +1,9 @@
 ---
-# The example application on the hosts of the group `app`: a chat on the Redis and the Citus of the inventory, one host after the other.
+# Deploys the example chat application to the group `app`, one host at a time.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/app.yml
 #
-# Run it after site.yml, where the inventory says `app_example: true`. A second run changes nothing.
+# Requires `app_example: true`. Run site.yml first.
 # Variables: docs/reference/app-example.md. Page: docs/application.md.
 # Tags: app.
 
@@ -11,7 +11,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
-- name: Application, its place in the inventory
+- name: Check the application hosts
   hosts: all
   gather_facts: false
   tags: [app]
@@ -25,16 +25,16 @@
         quiet: true
       run_once: true
 
-- name: Application
+- name: Deploy the example application
   hosts: app
   become: true
   gather_facts: false
-  # while one is restarted the others answer; one that does not come back stops the run
+  # The other hosts serve requests during a restart. A host that fails to start stops the run.
   serial: 1
   any_errors_fatal: true
   tags: [app]
   tasks:
-    - name: Converge the application
+    - name: Apply the example application role
       ansible.builtin.import_role:
         name: cistern.core.app_example
         rolespec_validate: false

@@ -1,9 +1,9 @@
 ---
-# The application's .env on the hosts of the group `app`: where its Redis and its database are, the passwords, the cache settings.
+# Writes the application's .env file on the group `app`: Redis and Citus addresses, passwords and cache settings.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/app_env.yml
 #
-# Run it after site.yml when a password, an address or the hosts of a deployment change. A second run changes nothing.
+# Run it after site.yml whenever a password, an address or the members of a deployment change.
 # Variables: docs/reference/app-env.md. Page: docs/app-env.md.
 # Tags: app_env.
 
@@ -11,7 +11,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
-- name: Application, its place in the inventory
+- name: Check the application hosts
   hosts: all
   gather_facts: false
   tags: [app_env]
@@ -24,16 +24,16 @@
         quiet: true
       run_once: true
 
-- name: Application
+- name: Configure the application
   # The rotation playbooks import this one even if the inventory has no group app.
   hosts: "{{ 'app' if 'app' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
-  # a wrong inventory stops every host, not only the one it names
+  # A validation error stops all hosts.
   any_errors_fatal: true
   tags: [app_env]
   tasks:
-    - name: Write the .env of the application
+    - name: Write the .env file
       ansible.builtin.import_role:
         name: cistern.core.app_env
         rolespec_validate: false

@@ -1,10 +1,10 @@
 ---
-# What the hosts of a cache do for it by themselves: timers that fill key families, and what fills them after a restart or a
-# failover. After playbooks/redis.yml, which makes the user that they log in as.
+# Installs the cache jobs on the Redis hosts, including cache warming on a schedule and after a restart or failover.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/cache.yml
 #
-# A second run changes nothing. Variables: docs/reference/cache.md. Tags: cache, cache_install. The check runs with every tag.
+# Run redis.yml first: it creates the jobs' users. Variables: docs/reference/cache.md.
+# Tags: cache, cache_install. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml

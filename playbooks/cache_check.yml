@@ -1,15 +1,16 @@
 ---
-# Validates the key families of an inventory: patterns, times to live, events. Contacts no host.
+# Validates the key families: patterns, TTLs and events. Contacts no host unless variables use facts.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/cache_check.yml
 #
-# Variables: docs/reference/cache.md. Tags: cache.
+# Variables: docs/reference/cache.md.
+# Tags: cache.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Cache, the inventory alone
+- name: Validate the cache variables
   hosts: redis
   gather_facts: false
   tasks:

@@ -1,26 +1,27 @@
 ---
-# Drops what is stale from a cache: what an event makes stale, a whole family, or every key.
+# Deletes cache keys: those affected by an event, a whole key family, or all keys.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/cache_invalidate.yml -e 'event=message_sent user1=7 user2=42'
-#   ... -e family=user_profile      every key of a family
-#   ... -e flush=<deployment>       every key of database 0; its name is the confirmation
-#   ... --check                     shows what would be dropped, and drops nothing
+#   ... -e family=user_profile             deletes all keys of a family
+#   ... -e flush=<deployment>              deletes all keys of database 0; the name confirms it
+#   ... -e cache_invalidate=<deployment>   selects the deployment if several have key families
+#   ... --check                            reports the keys and deletes nothing
 #
-# Keys are found by SCAN and dropped by UNLINK, in bounded batches, at the primary. Events and families are those of the inventory.
-# Variables: event and its arguments, family, flush; cache_invalidate names the deployment where several have families.
-# Page: docs/cache-invalidate.md. Tags: cache, cache_invalidate. The check runs with every tag.
+# It runs SCAN and UNLINK on the primary in bounded batches. The inventory defines the events and families.
+# Page: docs/cache-invalidate.md.
+# Tags: cache, cache_invalidate. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Cache, invalidation
+- name: Invalidate the cache
   hosts: redis
-  # what a machine shows to servers that ask for a certificate is root's
+  # Only root can read the client certificate's key.
   become: true
   gather_facts: false
   tasks:
-    - name: Drop what is stale
+    - name: Delete the stale keys
       ansible.builtin.import_role:
         name: cistern.core.cache
         tasks_from: invalidate

@@ -1,25 +1,25 @@
 ---
-# Fills the key families of a cache as they say under `warm`: from queries that can only read, or from files of the controller.
+# Warms the key families that define `warm`, from read-only queries or from files on the controller.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/cache_warm.yml
-#   ... -e cache_warm=<deployment>          where several have families that are filled
-#   ... -e cache_warm_families=a,b          these alone
-#   ... --check                             tells what would be filled from where, and touches nothing
-#   ... -e cache_warm_stop=true             ends a filling that an earlier run has started
+#   ... -e cache_warm=<deployment>   selects the deployment if several have such families
+#   ... -e cache_warm_families=a,b   warms only these families
+#   ... -e cache_warm_stop=true      stops warming that an earlier run started
+#   ... --check                      lists the families and their sources, and changes nothing
 #
-# Variables: cache_warm, cache_warm_families, cache_warm_stop; docs/reference/cache.md. Page: docs/cache-warm.md.
-# Tags: cache, cache_warm. The check runs with every tag.
+# Variables: docs/reference/cache.md. Page: docs/cache-warm.md.
+# Tags: cache, cache_warm. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Cache, warming
+- name: Warm the cache
   hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Fill families
+    - name: Warm the key families
       ansible.builtin.import_role:
         name: cistern.core.cache
         tasks_from: warm

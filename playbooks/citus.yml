@@ -1,10 +1,10 @@
 ---
-# PostgreSQL with Citus on the hosts of the group `citus`: installed, configured, joined to each other, tables distributed.
+# Installs and configures PostgreSQL with Citus on the group `citus`, joins the nodes and distributes the tables.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus.yml
 #
-# A second run changes nothing. Variables: docs/reference/citus.md. Page: docs/citus.md.
-# Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. The checks run with every tag.
+# The playbook is idempotent. Variables: docs/reference/citus.md. Page: docs/citus.md.
+# Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml

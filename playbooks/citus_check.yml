@@ -1,16 +1,17 @@
 ---
-# Validates an inventory of Citus: types, names, versions, settings, topology, tables. Contacts no host.
+# Validates the Citus variables: types, names, versions, settings, topology and tables. Contacts no host unless variables use facts.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_check.yml
 #
-# For the CI of an inventory. What only a machine or a repository can tell is checked by citus.yml before anything is changed.
-# Variables: docs/reference/citus.md. Tags: citus.
+# Use it in CI. citus.yml also validates against the hosts and package repositories before it changes anything.
+# Variables: docs/reference/citus.md.
+# Tags: citus.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [citus]}
 
-- name: Citus, the inventory alone
+- name: Validate the Citus variables
   hosts: citus
   gather_facts: false
   tasks:

@@ -1,23 +1,23 @@
 ---
-# Moves shards until they are even over the workers, in the background of the server, and shows how far the moves are.
+# Rebalances the shards across the workers in a background job, and reports its progress.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_rebalance.yml
-#   ... --check                            tells the moves and makes none
-#   ... -e citus_rebalance_stop=true       ends the moves that are under way
+#   ... --check                        lists the moves and changes nothing
+#   ... -e citus_rebalance_stop=true   stops a running rebalance
 #
 # Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_move_seconds. Page: docs/citus-rebalance.md.
-# Tags: citus, citus_rebalance. The check runs with every tag.
+# Tags: citus, citus_rebalance. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [citus]}
 
-- name: Citus, a rebalance
+- name: Rebalance Citus
   hosts: citus
   become: true
   gather_facts: false
   tasks:
-    - name: Move shards until they are even
+    - name: Rebalance the shards
       ansible.builtin.import_role:
         name: cistern.core.citus
         tasks_from: rebalance

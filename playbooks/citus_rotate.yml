@@ -1,21 +1,21 @@
 ---
-# Another citus_password, and no client is refused meanwhile: a second role of the application gets it, the applications get their .env
-# with that and restart, and when nobody is connected any more with the old password, that is taken away.
+# Rotates citus_password without downtime. It gives the new password to a second database role, updates and restarts the
+# applications, and revokes the old password when no client uses it.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_rotate.yml -e citus_rotate=<database>
 #
-# Write the new password into citus_password before. Killed anywhere, the same command goes on. Page: docs/citus-rotate.md.
-# Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. The checks run with every tag.
+# Set the new citus_password first. If the run is interrupted, rerun it to resume. Page: docs/citus-rotate.md.
+# Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [citus]}
 
-- name: Citus, all who share the password
+- name: Check the scope of the rotation
   hosts: all
   gather_facts: false
   tasks:
-    - name: Refuse where an application or the cluster is not in the run
+    - name: Require the cluster and all application hosts in the run
       ansible.builtin.assert:
         that: >-
           groups.app | default([]) | difference(ansible_play_hosts_all) == [] and groups.citus | default([]) | intersect(ansible_play_hosts_all) != []
@@ -26,40 +26,40 @@
       run_once: true
       tags: [always]
 
-- name: Citus, two passwords at once
+- name: Add the new Citus password
   hosts: citus
   become: true
   gather_facts: false
-  # one node without the new password refuses clients that have it
+  # A node without the new password would reject the updated clients.
   any_errors_fatal: true
-  # one that is out of reach would end this play alone, and applications would get the new one
+  # Otherwise an unreachable node ends only this play, and the applications still get the new password.
   max_fail_percentage: 0
   tasks:
-    - name: Accept the new password beside the old one
+    - name: Accept both passwords
       ansible.builtin.import_role:
         name: cistern.core.citus
         tasks_from: rotate
         rolespec_validate: false
 
-- name: The applications
+- name: Update the applications
   ansible.builtin.import_playbook: app_env.yml
   when: groups.app | default([]) != []
 
-- name: Citus, clients with the old password
+- name: Wait for the Citus clients
   hosts: citus
   become: true
   gather_facts: false
-  # the old one is taken away everywhere or nowhere
+  # Revoke the old password on all nodes or on none.
   any_errors_fatal: true
   max_fail_percentage: 0
   tasks:
-    - name: Wait until nobody has it any more
+    - name: Wait until no client uses the old password
       ansible.builtin.import_role:
         name: cistern.core.citus
         tasks_from: rotated
         rolespec_validate: false
 
-# a check run has not given the new one to anybody, and would tell of the old role
-- name: The new password alone
+# In check mode the new password was not set, so this would report changes to the old role.
+- name: Converge Citus with the new password
   ansible.builtin.import_playbook: citus.yml
   when: not ansible_check_mode

@@ -1,17 +1,17 @@
 ---
-# Brings PostgreSQL (its newest minor) and Citus (citus_version) to another version together: workers first, one at a time, then
-# the coordinator. Each node tries the new libraries before it restarts with them.
+# Upgrades PostgreSQL to its latest minor release and Citus to citus_version: the workers one at a time, then the coordinator.
+# Each node tests the new libraries before it restarts.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/citus_upgrade.yml -e citus_upgrade=<database>
 #
-# Write the new citus_version into the inventory first. Page: docs/citus-upgrade.md.
-# Tags: citus, citus_upgrade. The checks run with every tag.
+# Set the new citus_version first. Page: docs/citus-upgrade.md.
+# Tags: citus, citus_upgrade. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [citus]}
 
-- name: Citus, an upgrade
+- name: Upgrade Citus
   hosts: citus
   become: true
   gather_facts: false

@@ -1,12 +1,11 @@
 ---
-# The ports of Redis, Sentinel, Citus and exporters, for exactly their peers: nodes, Sentinels, the application, what watches,
-# and `firewall_allow`.
+# Restricts the ports of Redis, Sentinel, Citus and the exporters to their peers, the application, Prometheus and `firewall_allow`.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/firewall.yml
 #
-# site.yml, redis.yml, citus.yml and monitoring.yml run it first where `cistern_firewall` is written, so that a host that joins is let in.
-# `cistern_firewall: false` removes the rules.
-# Variables: docs/reference/firewall.md. Page: docs/firewall.md. Tags: firewall. The checks run with every tag.
+# Requires `cistern_firewall: true`; false removes the rules. The Redis, Citus and monitoring roles also apply them.
+# Variables: docs/reference/firewall.md. Page: docs/firewall.md.
+# Tags: firewall. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml

@@ -1,15 +1,16 @@
 ---
-# Validates what an inventory declares of monitoring: addresses, ports, thresholds, receivers. Contacts no host.
+# Validates the monitoring variables: addresses, ports, thresholds and receivers. Contacts no host unless variables use facts.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/monitoring_check.yml
 #
-# For the CI of an inventory. Variables: docs/reference/monitoring.md. Tags: monitoring.
+# Use it in CI. Variables: docs/reference/monitoring.md.
+# Tags: monitoring.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis, citus, monitoring]}
 
-- name: Monitoring, the inventory alone
+- name: Validate the monitoring variables
   hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   gather_facts: false
   tasks:

@@ -1,22 +1,23 @@
 ---
-# Who may do what on each Redis: users and whether they are used, what was refused, which commands applications send, and those that they
-# would lose with the rights of the cache. Changes nothing.
+# Reports the ACL users of each Redis instance, their activity, denied requests, and the commands that applications would lose
+# with the cache permissions. Changes no host.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_audit.yml
-#   ... -e redis_audit_json=<path>    writes all of it on the controller, as one JSON document
+#   ... -e redis_audit_json=<path>   writes the report to a JSON file on the controller
 #
-# Page: docs/redis-audit.md. Tags: redis, redis_audit. The check runs with every tag.
+# Page: docs/redis-audit.md.
+# Tags: redis, redis_audit. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, an audit
+- name: Audit Redis
   hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Look at the users of every instance
+    - name: Audit the users of every instance
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: audit

@@ -1,13 +1,13 @@
 ---
-# Backups of Redis, as redis_backup declares them: timers that take and verify them. After playbooks/redis.yml, which makes the
-# user that they log in as.
+# Installs the timers that take and verify the backups defined in redis_backup. redis.yml also installs them, and must have run
+# first, because it creates their user.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_backup.yml
-#   ... -e redis_backup_now=<deployment>     takes one at once, besides
-#   ... --check                              prints what would be done, and takes none
+#   ... -e redis_backup_now=<deployment>   also takes a backup now
+#   ... --check                            prints the steps and changes nothing
 #
-# A second run changes nothing. Variables: redis_backup, redis_backup_now; docs/reference/redis.md. Page: docs/redis-backup.md.
-# Tags: redis, redis_backup. The check runs with every tag.
+# Variables: docs/reference/redis.md. Page: docs/redis-backup.md.
+# Tags: redis, redis_backup. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml

@@ -1,16 +1,17 @@
 ---
-# Validates an inventory of Redis: types, names, versions, ports, passwords. Contacts no host.
+# Validates the Redis variables: types, names, versions, ports and passwords. Contacts no host unless variables use facts.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_check.yml
 #
-# For the CI of an inventory. What only a machine can tell (its memory, its installed version) is checked by redis.yml.
-# Variables: docs/reference/redis.md. Tags: redis.
+# Use it in CI. redis.yml also validates against each host's memory and installed version.
+# Variables: docs/reference/redis.md.
+# Tags: redis.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, the inventory alone
+- name: Validate the Redis variables
   hosts: redis
   gather_facts: false
   tasks:

@@ -1,18 +1,18 @@
 ---
-# How long a recovery takes: restores the newest backup of a deployment into another one that is there for that alone.
+# Tests a restore and measures its duration: restores the newest backup of a deployment into a scratch deployment.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_drill.yml -e redis_drill=<scratch> -e redis_drill_source=<deployment>
-#   ... --check                               prints the steps and takes none
+#   ... --check   prints the steps and changes nothing
 #
-# The hosts of the scratch deployment are in the group redis_drill: what they have is replaced.
+# The scratch hosts must be in the group redis_drill. Their data is replaced.
 # Variables: redis_drill, redis_drill_source. Page: docs/redis-restore.md.
-# Tags: redis, redis_restore, redis_drill. The checks run with every tag.
+# Tags: redis, redis_restore, redis_drill. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, a drill of recovery
+- name: Test a Redis restore
   hosts: redis
   become: true
   gather_facts: false
@@ -21,7 +21,7 @@
     redis_restore_source: "{{ redis_drill_source | default('') }}"
     redis_restore_from: latest
   tasks:
-    - name: Restore the newest backup elsewhere
+    - name: Restore the newest backup into the scratch deployment
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: drill

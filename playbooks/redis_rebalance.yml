@@ -1,24 +1,24 @@
 ---
-# Moves slots of a cluster until its primaries hold as much, while clients work, and shows how far that is.
+# Rebalances the slots of a Redis Cluster without downtime, and reports its progress.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_rebalance.yml -e redis_rebalance=<deployment>
-#   ... -e redis_rebalance_by=memory       by what they hold in memory, or by keys; by slots where nothing is said
-#   ... --check                            tells the moves and makes none
-#   ... -e redis_rebalance_stop=true       ends a run that moves slots, this one's or one of redis.yml
+#   ... -e redis_rebalance_by=memory   balances by memory or keys; the default is slots
+#   ... --check                        lists the moves and changes nothing
+#   ... -e redis_rebalance_stop=true   stops slot migration started by this playbook or by redis.yml
 #
 # Variables: redis_rebalance, redis_rebalance_by, redis_rebalance_stop. Page: docs/redis-cluster.md.
-# Tags: redis, redis_rebalance. The check runs with every tag.
+# Tags: redis, redis_rebalance. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, a rebalance
+- name: Rebalance Redis Cluster
   hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Even out what the primaries hold
+    - name: Rebalance the slots
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: rebalance

@@ -1,23 +1,23 @@
 ---
-# Takes an instance out of its deployment, or removes a whole deployment: stops it, sets its configuration aside, and makes
-# the Sentinels that stay forget it. Its data stays unless redis_remove_data is true. Refuses to stop a primary.
+# Removes an instance or a whole deployment: stops it, archives its configuration and resets the remaining Sentinels. The data is
+# kept unless redis_remove_data is true. Refuses to stop a primary.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_remove.yml -e redis_remove=<host or deployment>
-#   ... -e redis_remove=<host>,<host>      several hosts at once, such as a shard of a cluster
+#   ... -e redis_remove=<host>,<host>   removes several hosts, such as a Cluster shard
 #
-# Afterwards take the host out of the inventory: a run of redis.yml would add it again. Page: docs/redis-remove.md.
-# Tags: redis, redis_remove. The checks run with every tag.
+# Afterwards remove the host from the inventory, or redis.yml adds it again. Page: docs/redis-remove.md.
+# Tags: redis, redis_remove. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, a removal
+- name: Remove Redis instances
   hosts: ~^(redis|redis_sentinel)$
   become: true
   gather_facts: false
   tasks:
-    - name: Remove what is named
+    - name: Remove the selected targets
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: remove

@@ -1,17 +1,17 @@
 ---
-# A rolling restart of a deployment: replicas first, one at a time, each only while all others are in line; then a
-# switchover, then the former primary. Stops at the first failure, and leaves a deployment that works.
+# Performs a rolling restart: the replicas one at a time while all others are in sync, then a switchover, then the previous
+# primary. Stops at the first failure.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_restart.yml -e redis_restart=<deployment>
 #
-# A run of redis.yml restarts by itself where a change needs it, with the same tasks. Page: docs/redis-restart.md.
-# Tags: redis, redis_restart. The checks run with every tag.
+# redis.yml does the same when a change requires a restart. Page: docs/redis-restart.md.
+# Tags: redis, redis_restart. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, a rolling restart
+- name: Restart Redis
   hosts: redis
   become: true
   gather_facts: false

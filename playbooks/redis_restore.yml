@@ -1,22 +1,21 @@
 ---
-# Restores a backup into a deployment that runs: writes are refused meanwhile, no Sentinel fails over, the present data is saved
-# first, the replicas follow.
+# Restores a backup into a running deployment. It blocks writes, suspends failover and saves the current data first.
+# Without redis_restore_from, it lists the backups.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_restore.yml -e redis_restore=<deployment>
-#                                             lists what there is
-#   ... -e redis_restore_from=latest          the newest one; or an id, or a time such as '2026-11-28 20:15'
-#   ... -e redis_restore_source=<deployment>  of another deployment
-#   ... -e redis_restore_families=a,b         these key families alone; -a,-b leaves them out
-#   ... --check                               prints the steps and takes none
+#   ... -e redis_restore_from=latest           the newest backup; or an ID, or a time such as '2026-11-28 20:15'
+#   ... -e redis_restore_source=<deployment>   uses the backups of another deployment
+#   ... -e redis_restore_families=a,b          restores only these key families; -a,-b excludes them
+#   ... --check                                prints the steps and changes nothing
 #
 # Variables: redis_restore, redis_restore_from, redis_restore_source, redis_restore_families. Page: docs/redis-restore.md.
-# Tags: redis, redis_restore. The checks run with every tag.
+# Tags: redis, redis_restore. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Redis, restore
+- name: Restore Redis
   hosts: redis
   become: true
   gather_facts: false
