@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventor
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, health
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
@@ -50,6 +50,7 @@ class ActionModule(InventoryCheck):
         claims = {} if variable else host_claims.of_citus(nodes, options)
         lost = []
         if self._task.args.get("machines"):
+            errors += self.find_bystanders(names, self._register())
             if not errors:
                 errors, lost = self._check_data(self._cluster(nodes, options, target, claims)["nodes"])
             observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
@@ -96,7 +97,7 @@ class ActionModule(InventoryCheck):
         """Return the host that checks the cluster at the end of the run, or "" if repairs remain unapplied."""
         hosts = self.vars["ansible_play_hosts_all"]
         observed = [self.inventory.get_result(name, self._register()) for name in hosts]
-        applies = health.applies_changes(self.vars, ("citus", "citus_topology", "citus_tables", "citus_configure"))
+        applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))
         return citus_due.first_node(nodes, hosts) if applies or citus_due.has_lasting_problem(observed) else ""
 
     def _wrong(self, node):

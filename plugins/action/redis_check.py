@@ -3,7 +3,6 @@
 import uuid
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
@@ -72,6 +71,8 @@ class ActionModule(InventoryCheck):
             errors, warnings = [*errors, *more], [*warnings, *risks]
             self._clusters, wrong, risks = redis_clusters.differing(staying["deployments"], self._observed())
             errors += opt_in.find_refusals(self.inventory, playing, [self._register()])
+            members = [node["host"] for each in reached[2].values() for node in each["nodes"]]
+            errors += self.find_bystanders(members, self._register())
             errors += stopped_members.find_refusals(staying["deployments"], self._observed())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
             in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
@@ -116,7 +117,7 @@ class ActionModule(InventoryCheck):
         names = {each.name for each in [*instances, *sentinel_hosts]}
         observed = {name: found for name, found in self._observed().items() if name in names}
         found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
-        applies = health.applies_changes(self.vars, ("redis", "redis_configure", "redis_sentinel"))
+        applies = self.applies_changes(("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
         found["unreachable"] = [name for name in observed if not self.find_report(name, self._register())]

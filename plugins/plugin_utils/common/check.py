@@ -1,7 +1,7 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
 
 
 class InventoryCheck(ActionBase):
@@ -31,6 +31,19 @@ class InventoryCheck(ActionBase):
     def validate(self):
         """Return (errors, warnings, found): messages, and a function that returns the rest of the result."""
         raise NotImplementedError
+
+    def applies_changes(self, tags):
+        """Whether this run executes the tasks with these tags. They also inherit the tags that this task inherits."""
+        return health.applies_changes(self.vars, {*tags, *self._task.tags} - {"always"})
+
+    def find_bystanders(self, members, register):
+        """Yield an error if the role has taken hosts for members only because they are in the play, and they skip it."""
+        batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
+        if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
+            yield (
+                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: did not run the role, but every host of the play is a "
+                "member by default. Name the group of the members in cistern_groups"
+            )
 
     def find_report(self, name, register):
         """Return a host's observation, possibly from the start of site.yml, or None if it was not reached."""

@@ -62,6 +62,8 @@ class Inventory(Mapping):
 
     def __init__(self, source, role):
         self.source, self._role, self._hosts = source, role, {}
+        # Set by `groups` if the role manages the hosts of the play instead of an inventory group.
+        self.has_implicit_group = False
 
     def __getitem__(self, name):
         if name not in self._hosts:
@@ -99,6 +101,7 @@ class Inventory(Mapping):
         if own and own not in names and self.targets.keys().isdisjoint(groups[own]):
             others = {*groups["redis_sentinel"]} if own == "redis" else ()
             groups[own] = [name for name in self.targets if name not in others] or groups[own]
+            self.has_implicit_group = True
         elif own == "redis":
             # A host without a password in the inventory is configured by the variables of another play.
             groups[own] = [name for name in groups[own] if name in self.targets or "redis_password" in self[name]]

@@ -111,3 +111,26 @@ def test_later_play_adds_an_instance_with_its_own_template(project):
     (project.directory / "templates/own.j2").write_text("port 6380\n")
     output = project.run([queue], fails=True)
     assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in messages_in(output) and count_changes(output) == 0
+
+
+def test_verifies_a_change_that_the_callers_tag_selects(project):
+    play = build_sentinel_play(timeout=200)
+    play["roles"][0]["tags"] = ["db"]
+    output = project.run([play], "--tags", "db", "--verbose")
+    assert connect(ADDRESSES[0]).config_get("timeout") == {"timeout": "200"}
+    assert '"scope": "deployment redis"' in output  # the result of redis_health
+
+
+def test_refuses_hosts_that_skip_the_role_but_would_be_members(project):
+    play = build_sentinel_play()
+    [role] = play.pop("roles")
+    task = {"include_role": {"name": role["role"]}, "vars": role["vars"], "when": "inventory_hostname != 'h3'"}
+    output = project.run([{**play, "tasks": [task]}], fails=True)
+    assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in messages_in(output) and count_changes(output) == 0
+
+
+def test_password_is_not_in_the_journal(project):
+    """By default, modules log their arguments on the host."""
+    task = {"command": "journalctl --no-pager --all", "register": "journal", "changed_when": False}
+    check = {"assert": {"that": ["'redis_config' in journal.stdout", "vault_redis_password not in journal.stdout"]}}
+    project.run([{**build_play(), "roles": [], "gather_facts": False, "tasks": [task, check]}])
