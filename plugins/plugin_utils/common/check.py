@@ -37,12 +37,12 @@ class InventoryCheck(ActionBase):
         return health.applies_changes(self.vars, {*tags, *self._task.tags} - {"always"})
 
     def find_bystanders(self, members, register):
-        """Yield an error if the role has taken hosts for members only because they are in the play, and they skip it."""
+        """Yield an error for hosts that skip the role, and are members only because they are in the play."""
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
         if skipped := [name for name in members if name in batch and not self.inventory.get_result(name, register)]:
             yield (
-                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: did not run the role, but every host of the play is a "
-                "member by default. Name the group of the members in cistern_groups"
+                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: did not run the role, but every host of the play "
+                "is a member by default. Name the group of the members in cistern_groups"
             )
 
     def find_report(self, name, register):
