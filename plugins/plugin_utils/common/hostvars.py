@@ -149,7 +149,7 @@ class Inventory(Mapping):
                 broken[variable] = "; ".join(problems)
             if variable in layers and isinstance(raw, dict):
                 origins.update({(variable, key): ansible_compat.origin(value, key) for key, value in raw.items()})
-        if "redis_deployment".startswith(prefixes) and name in self.groups["redis"]:
+        if "redis_deployment".startswith(prefixes) and name in self._instances:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
         values, wrong_types = usable(values, options)
         return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
@@ -176,7 +176,8 @@ class Inventory(Mapping):
         if name in self.targets:
             return of_task
         of_inventory = self.source.get_inventory_variables(name)
-        if ROLE_GROUPS.get(self._role) == "redis" and of_inventory.get("redis_deployment") not in self._deployments:
+        deployment = str(of_inventory.get("redis_deployment") or "")
+        if ROLE_GROUPS.get(self._role) == "redis" and deployment not in self._deployments:
             of_task = {key: value for key, value in of_task.items() if not key.startswith("redis_")}
         return {**of_task, **of_inventory}
 
@@ -184,7 +185,11 @@ class Inventory(Mapping):
     def _deployments(self):
         """The Redis deployments that the inventory assigns to the play's hosts. Play variables apply to these."""
         names = [self.source.get_inventory_variables(name).get("redis_deployment") for name in self.targets]
-        return [name for name in names if name]
+        return {str(name) for name in names if name}
+
+    @functools.cached_property
+    def _instances(self):
+        return set(self.groups["redis"])
 
 
 class HostVariables(Mapping):

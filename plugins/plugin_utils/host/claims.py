@@ -54,6 +54,7 @@ def of_redis(instances, sentinel_hosts, deployments, options):
         if any(everyone[node["host"]].tls() == "required" for node in deployment["nodes"])
     }
     runs = {each.name for each in instances}
+    names = _list_names_by_machine(everyone, deployments)
     found = {}
     for name, each in everyone.items():
         claims = {**{what: list(empty or []) for what, empty in EMPTY.items()}, "host": name, "clusters": None}
@@ -62,7 +63,7 @@ def of_redis(instances, sentinel_hosts, deployments, options):
             _instance(claims, each, options)
         if name in sentinels:
             _sentinel(claims, each, options, name in with_tls)
-        claims["names"] = sorted({*_names(each, everyone, deployments), *_bound_names(claims)})
+        claims["names"] = sorted({*names.get(each.machine, ()), *_bound_names(claims)})
         if name in runs | sentinels:
             found[name] = claims
     return found
@@ -144,12 +145,15 @@ def _bind(label, variable, addresses, is_list=True):
     return {"label": label, "variable": variable, "addresses": needed, "is_list": is_list}
 
 
-def _names(each, everyone, deployments):
-    """Return the names in the deployments that have an instance or a Sentinel on the machine."""
+def _list_names_by_machine(everyone, deployments):
+    """Return {machine: the DNS names in the deployments that have an instance or a Sentinel on it}."""
+    found: dict = {}
     for deployment in deployments.values():
         members = [*deployment["nodes"], *deployment["sentinels"]]
-        if any(everyone[member["host"]].machine == each.machine for member in members):
-            yield from (member["address"] for member in members if is_name(member["address"]))
+        names = {member["address"] for member in members if is_name(member["address"])}
+        for member in members:
+            found.setdefault(everyone[member["host"]].machine, set()).update(names)
+    return found
 
 
 def _bound_names(claims):

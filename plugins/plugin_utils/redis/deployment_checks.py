@@ -28,6 +28,7 @@ SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-sy
 
 def check(instances, sentinel_hosts, deployments, options):
     """Yield (refuse, sentence, names of hosts)."""
+    everyone = {each.name: each for each in [*instances, *sentinel_hosts]}
     for name, members in by_deployment(instances).items():
         deployment, hosts = deployments[name], [each.name for each in members]
         mode = modes.of_deployment(deployment)
@@ -49,7 +50,6 @@ def check(instances, sentinel_hosts, deployments, options):
         for text in [*_risks(deployment, members), *redis_links.risks(members, deployment["mode"])]:
             yield False, with_context(f"deployment {name}", text), hosts
         if mode.has_sentinels:
-            everyone = {each.name: each for each in [*instances, *sentinel_hosts]}
             for refuse, text in _sentinels(deployment, members, everyone):
                 yield refuse, with_context(f"deployment {name}", text), hosts
     yield from redis_tls.of_deployments(by_deployment(instances), deployments)
@@ -231,9 +231,14 @@ def _sentinels(deployment, members, everyone):
 
 
 def _find_duplicate_monitors(deployments):
-    for one, other in itertools.combinations(deployments.values(), 2):
+    by_name: dict = {}
+    for deployment in deployments.values():
+        for name in dict.fromkeys([deployment["name"], deployment["monitor"]]):
+            by_name.setdefault(name, []).append(deployment["name"])
+    for pair in dict.fromkeys(pair for names in by_name.values() for pair in itertools.combinations(names, 2)):
+        one, other = (deployments[name] for name in pair)
         shared = sorted({each["host"] for each in one["sentinels"]} & {each["host"] for each in other["sentinels"]})
-        if shared and {one["name"], one["monitor"]} & {other["name"], other["monitor"]}:
+        if shared:
             yield (
                 True,
                 f"[SENTINEL_MONITOR_NAME_DUPLICATE] redis_sentinel_master_name: {one['name']} ({one['monitor']}) and "

@@ -77,13 +77,30 @@ def _tls_endpoints(members, sentinel_hosts, options):
 
 
 def _watching(instances, sentinel_hosts, members_of, options):
-    """Return {deployment: hosts whose Sentinels watch it}."""
+    """Return {deployment: hosts whose Sentinels monitor it}.
+
+    A host of redis_sentinel monitors the deployments that it names, or else those on its machine, or else all. Any
+    other deployment uses the Sentinels of its own machines. A machine has one Sentinel for all of its deployments.
+    """
     monitored = [
         name for name, members in members_of.items() if modes.of(members[0].get("redis_mode", options)).has_sentinels
     ]
+    owners: dict = {}
+    for each in instances:
+        if modes.of(each.get("redis_mode", options)).has_sentinels:
+            owners.setdefault(each.machine, each)
+    machines = {name: dict.fromkeys(each.machine for each in members_of[name]) for name in monitored}
+    local: dict = {}
+    for name in monitored:
+        for machine in machines[name]:
+            local.setdefault(machine, []).append(name)
+    dedicated: dict = {}
+    for each in sentinel_hosts:
+        names = each.values.get("redis_sentinel_deployments") or local.get(each.machine) or monitored
+        for name in set(map(str, names)):
+            dedicated.setdefault(name, []).append(each)
     return {
-        name: [each for each in sentinel_hosts if name in _monitored_by(each, instances, monitored)]
-        or _own_sentinels(name, instances, options)
+        name: dedicated.get(name) or [owners[machine] for machine in machines[name] if machine in owners]
         for name in monitored
     }
 
@@ -221,20 +238,3 @@ def _reached(instance, level, plain, with_tls):
     port, other = reversed(ports) if redis_tls.links(level) else ports
     found = {"host": instance.name, "address": address, "port": port, "endpoint": endpoint_key(address, port)}
     return found if level == redis_tls.OFF else {**found, "other": endpoint_key(address, other)}
-
-
-def _monitored_by(sentinel_host, instances, monitored):
-    """Return the deployments a host of redis_sentinel watches: those named, those on its machine, or all."""
-    declared = sentinel_host.values.get("redis_sentinel_deployments")
-    here = [each.values.get("redis_deployment") for each in instances if each.machine == sentinel_host.machine]
-    return declared or [name for name in monitored if name in here] or monitored
-
-
-def _own_sentinels(name, instances, options):
-    """Return one host for each machine of a deployment; a machine has one Sentinel for all deployments on it."""
-    owners: dict = {}
-    for each in instances:
-        if modes.of(each.get("redis_mode", options)).has_sentinels:
-            owners.setdefault(each.machine, each)
-    mine = dict.fromkeys(each.machine for each in instances if each.values.get("redis_deployment") == name)
-    return [owners[machine] for machine in mine if machine in owners]

@@ -32,8 +32,9 @@ def check(instances, options, schema, sentinel_hosts=(), deployments=None):
     errors: dict = {}
     warnings: dict = {}
     optional = {name: {**option, "required": False} for name, option in options.items()}
+    instance_names = {instance.name for instance in instances}
     for sentinel_host in sentinel_hosts:
-        if sentinel_host.name not in {instance.name for instance in instances}:
+        if sentinel_host.name not in instance_names:
             for text in problems(sentinel_host, optional):
                 errors.setdefault(text, []).append(sentinel_host.name)
     for instance in instances:
@@ -70,15 +71,14 @@ def check(instances, options, schema, sentinel_hosts=(), deployments=None):
 def sentinels_alone(instances, sentinel_hosts, declared):
     """Yield the hosts with a Sentinel and no instance, with TLS and CA of the first deployment there that has it."""
     by_name = {instance.name: instance for instance in instances}
+    with_tls: dict = {}
+    for each in declared.values():
+        for sentinel in each["sentinels"] if each["tls"] != redis_tls.OFF else ():
+            with_tls.setdefault(sentinel["host"], by_name[each["nodes"][0]["host"]])
     for host in sentinel_hosts:
-        watched = [
-            by_name[each["nodes"][0]["host"]]
-            for each in declared.values()
-            if each["tls"] != redis_tls.OFF and host.name in [sentinel["host"] for sentinel in each["sentinels"]]
-        ]
         if host.name not in by_name:
             values, authority = {**host.values, "redis_tls": redis_tls.OFF}, ""
-            for first in watched[:1]:
+            if first := with_tls.get(host.name):
                 # it shows its certificate to servers that ask for one
                 values.update(
                     redis_tls=first.tls(), redis_mode=first.mode(), redis_tls_clients=first.shown_by_clients()
@@ -94,7 +94,7 @@ def machines(instances, playing):
     `playing` are the hosts of this run: one of them acts, but all instances of the machine are counted. `is_first` are
     those that act for their deployment there.
     """
-    declared = {}
+    declared, playing = {}, set(playing)
     for group in _by_machine(instances).values():
         backlog = max(integer(instance.directives().get("tcp-backlog"), 511) for instance in group)
         unnamed = any("redis_deployment" in each.values and not each.values.get("redis_instance") for each in group)
