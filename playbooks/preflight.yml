@@ -8,7 +8,7 @@
   tasks:
     - name: Check the inventory groups, and gather facts if variables use them
       ansible.builtin.setup:
-      loop: "{{ lookup('cistern.core.spec', 'site.preflight') }}"
+      loop: "{{ lookup('cistern.core.spec', 'preflight.hosts_needing_facts') }}"
       delegate_to: "{{ item }}"
       delegate_facts: true
       ignore_unreachable: true

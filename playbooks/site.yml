@@ -20,7 +20,7 @@
   gather_facts: false
   vars:
     __cistern_in_site: true
-    __site_has: "{{ lookup('cistern.core.spec', 'site.groups') }}"
+    __site_has: "{{ lookup('cistern.core.spec', 'preflight.groups') }}"
   tasks:
     - name: Validate and inspect
       tags: [always]

@@ -1,7 +1,11 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+
+# Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
+ansible_compat.preload_jinja_plugins()
 
 
 class InventoryCheck(ActionBase):

@@ -1,12 +1,10 @@
-"""The parts that site.yml and preflight.yml read."""
+"""The parts that site.yml reads."""
 
-from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.plugin_utils.common.due import due
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, citus, firewall, monitoring, redis
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
 
 MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, "monitoring": monitoring}
-GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
 
 
 def list_hosts(groups):
@@ -61,32 +59,7 @@ def select_changing_hosts(variables):
     return {role: hosts for role, hosts in selected.items() if hosts}
 
 
-def run_preflight(variables):
-    """Return the hosts whose variables use facts that have not been gathered.
-
-    Raises:
-        AnsibleError: The groups in __cistern_groups are all empty, or cistern_groups hides hosts from the playbook.
-    """
-    inventory, names = variables["hostvars"], variables["__cistern_groups"]
-    actual = inventory.source.current["groups"]
-    for name in GROUPS_OF_PLAYBOOKS:
-        if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
-            raise AnsibleError(
-                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks {min(hidden)}. Make the "
-                f"group in cistern_groups a child of {name}, or apply the role in your own play."
-            )
-    if not any(map(actual.get, names)):
-        raise AnsibleError(
-            f"[INVENTORY_GROUP_MISSING] The inventory has no host in the group {' or '.join(names)}, so the playbook "
-            "would do nothing. Check the -i option, add the group, or apply the role in your own play."
-        )
-    hosts = dict.fromkeys(host for name in GROUPS_OF_PLAYBOOKS for host in inventory.groups[name])
-    return [host for host in hosts if inventory[host].needs_facts()]
-
-
 SPECS = {
-    "groups": lambda variables: {name: bool(hosts) for name, hosts in variables["groups"].items()},
     "observations": list_observations,
     "changing_hosts": select_changing_hosts,
-    "preflight": run_preflight,
 }

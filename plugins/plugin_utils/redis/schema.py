@@ -55,4 +55,4 @@ def aliases():
 
 
 # Ansible imports an action before it forks the workers that run it: what is read here, none of them reads anew.
-immutable(), options(), since(), baselines()
+immutable(), options(), since(), baselines(), role_files.options("cache")

@@ -1,0 +1,34 @@
+"""The parts that playbooks read before validation. Do not import other models: each worker would compile them."""
+
+from ansible.errors import AnsibleError
+
+GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "app", "monitoring")
+
+
+def run_preflight(variables):
+    """Return the hosts whose variables use facts that have not been gathered.
+
+    Raises:
+        AnsibleError: The groups in __cistern_groups are all empty, or cistern_groups hides hosts from the playbook.
+    """
+    inventory, names = variables["hostvars"], variables["__cistern_groups"]
+    actual = inventory.source.current["groups"]
+    for name in GROUPS_OF_PLAYBOOKS:
+        if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
+            raise AnsibleError(
+                f"[INVENTORY_GROUP_MISSING] The playbooks run on the group {name}, which lacks {min(hidden)}. Make the "
+                f"group in cistern_groups a child of {name}, or apply the role in your own play."
+            )
+    if not any(map(actual.get, names)):
+        raise AnsibleError(
+            f"[INVENTORY_GROUP_MISSING] The inventory has no host in the group {' or '.join(names)}, so the playbook "
+            "would do nothing. Check the -i option, add the group, or apply the role in your own play."
+        )
+    hosts = dict.fromkeys(host for name in GROUPS_OF_PLAYBOOKS for host in inventory.groups[name])
+    return [host for host in hosts if inventory[host].needs_facts()]
+
+
+SPECS = {
+    "groups": lambda variables: {name: bool(hosts) for name, hosts in variables["groups"].items()},
+    "hosts_needing_facts": run_preflight,
+}
