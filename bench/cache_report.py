@@ -110,9 +110,7 @@ class Walker:
     def __init__(self, instance, policy, rate):
         lab, name = str(ROOT / "lab/podman"), instance.vars["lab_container"]
         subprocess.run([lab, "exec", name, "mkdir", "-p", "/tmp/cistern-bench/cistern"], check=True)
-        subprocess.run(
-            [lab, "cp", ROOT / "plugins/module_utils/cache", f"{name}:/tmp/cistern-bench/cistern/"], check=True
-        )
+        subprocess.run([lab, "cp", f"{ROOT}/plugins/module_utils/.", f"{name}:/tmp/cistern-bench/cistern/"], check=True)
         self.command = [lab, "exec", "-i", name, "taskset", "-c", "0", "python3", "-c", WALKER]
         self.job = {"addresses": instance.vars["redis_bind"], "port": instance.vars["redis_port"], "policy": policy}
         self.job |= {"password": instance.vars["redis_password"], "rate": rate}
