@@ -59,9 +59,10 @@ drill: setup-test       ## Measure data loss and downtime under faults; updates 
 	@python tests/drill/run.py
 	@python tests/drill/citus_downtime.py
 
-bench: setup-test       ## Compare run times with a shell script and pyinfra
+bench: setup-test       ## Measure speed and scaling against their limits
 	@python bench/preflight.py
 	@python bench/warm.py
+	@python bench/scale.py
 	@python bench/run.py
 
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards

@@ -16,6 +16,12 @@ INVENTORY = BENCH / "inventory"
 PASSWORD = "throw-away-of-the-bench"
 SUBNET = "10.213.8"
 RUN_SECONDS = 900
+# Every Ansible run uses the shipped ansible.cfg, but with the default callback.
+ENVIRONMENT = {
+    **{key: text for key, text in os.environ.items() if not key.startswith(("ANSIBLE_", "PYTHON"))},
+    "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+    "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
+}
 
 # A peer role gets the settings that it has names for. One that is not listed runs with its own defaults: then nobody
 # can say what its server should be like, so only its first and its unchanged run are timed.
@@ -62,9 +68,7 @@ class Contender:
         self.prepare(count, maxmemory)
         # Connections that Ansible kept open for its last run would favour whoever is timed more often.
         with tempfile.TemporaryDirectory(prefix="bench-", ignore_cleanup_errors=True) as sockets:
-            environment = {key: text for key, text in os.environ.items() if not key.startswith(("ANSIBLE_", "PYTHON"))}
-            environment |= {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets}
-            environment |= self.environment()
+            environment = {**ENVIRONMENT, "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets, **self.environment()}
             log = STATE / f"{self.slug}.log"
             with log.open("wb") as output:
                 start = time.monotonic()
@@ -305,8 +309,7 @@ class Peer(Ansible):
         return path
 
     def environment(self):
-        # with Ansible's own output, as its users have it: ours makes each worker cheaper
-        return {"ANSIBLE_ROLES_PATH": str(self.folder.parent), "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"}
+        return {"ANSIBLE_ROLES_PATH": str(self.folder.parent)}
 
 
 def write_json(path, data):

@@ -5,7 +5,9 @@
     BENCH_HOSTS="1 4" make bench          other numbers of hosts, up to 8; sentinel, tls, citus, many, site for others
     BENCH_REPEAT=3 make bench             how often each unchanged and changed run is timed (5); first runs take a third
     BENCH_PEERS=~/roles make bench        each folder in ~/roles is a role that is timed too
+    BENCH_HOSTS="4 site" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
+Ansible runs with its default callback. The limits are in report.py; three need geerlingguy.redis in BENCH_PEERS.
 All take turns within one round, so whatever else the machine does falls on all of them; the table shows medians.
 Each contender has hosts of its own, made anew before every first run. After each run the servers are asked for
 their values, which is not timed: who is fast and wrong is out. `ping` is `ansible all -m ping -b` on Cistern's hosts.
