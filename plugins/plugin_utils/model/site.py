@@ -59,7 +59,4 @@ def select_changing_hosts(variables):
     return {role: hosts for role, hosts in selected.items() if hosts}
 
 
-SPECS = {
-    "observations": list_observations,
-    "changing_hosts": select_changing_hosts,
-}
+SPECS = {"observations": list_observations, "changing_hosts": select_changing_hosts}
