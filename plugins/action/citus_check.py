@@ -58,7 +58,9 @@ class ActionModule(InventoryCheck):
             more += opt_in.find_refusals(self.inventory, self.vars["ansible_play_hosts_all"], [self._register()])
             whys = {name: self._certificate_due(name) for name in claims}
             more += certificates.moved_in_part("citus_ca_dir", [*whys.values()], sorted(self.left_out() & {*claims}))
-            no_ca, new_ca = certificates.check_presence(nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA)
+            no_ca, new_ca = certificates.check_presence(
+                nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA, nodes[0].values.get("citus_ca_certificate")
+            )
             if not boolean(self._task.args.get("upgrading", False)):
                 more += [text for node in nodes for text in self._version(node, options)]
             errors, warnings = [*errors, *more, *no_ca], [*warnings, *risks, *new_ca]

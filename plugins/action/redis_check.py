@@ -126,9 +126,9 @@ class ActionModule(InventoryCheck):
 
     def _check_authorities(self, servers, deployments):
         reports = {each.name: self.find_report(each.name, self._register()) for each in servers}
-        directories = {each.name: each.authority for each in servers}
+        authorities = {each.name: each.locate_authority() for each in servers}
         reached = {name: report for name, report in reports.items() if report}
-        return redis_certificates.check_presence(deployments, directories, reached)
+        return redis_certificates.check_presence(deployments, authorities, reached)
 
     def _applications(self):
         """Return {host: what it says of the deployment that it uses}."""

@@ -17,7 +17,7 @@ REDIS = (
 SENTINEL = ("auth-pass", "sentinel-pass")
 # Variables of an inventory, by how they end; a receiver or a route may hold a token, a repository of backups is
 # reached by secrets, and users have passwords.
-VARIABLES = ("_password", "_passphrase", "_receivers", "_route", "_backup", "_users")
+VARIABLES = ("_password", "_passphrase", "_ca_key", "_receivers", "_route", "_backup", "_users")
 # Words of a log behind which one may stand: a server repeats the line of a file that it stumbled over.
 _WORDS = (*REDIS, *SENTINEL, "AUTH", r"PASSWORD(?=\s+')")
 _IN_LOG = re.compile(rf"\b({'|'.join(_WORDS)})(\s+).*", re.IGNORECASE)

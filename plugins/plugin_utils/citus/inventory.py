@@ -46,6 +46,8 @@ SHARED = (
     "citus_password",
     "citus_tables",
     "citus_ca_dir",
+    "citus_ca_certificate",
+    "citus_ca_key",
     "citus_client_connections",
     "citus_backup",
 )
@@ -100,8 +102,7 @@ def _tables(node):
 
 def _issued(node):
     """Yield what is wrong with the CA, or with the certificate that somebody else has issued and other nodes see."""
-    secret = node.values.get("citus_ca_passphrase", "")
-    wrong = list(issued.problems(node.authority, node.name, str(node.address()), "citus", secret, is_shown=True))
+    wrong = list(issued.problems(node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True))
     yield from wrong
     text = issued.certificate(node.authority, node.name)
     name = issued.common_name(text) if text and not wrong else None
@@ -278,7 +279,8 @@ def _risks(nodes):
             yield text + "what takes a machine takes its backups along", []
     for folder in {node.authority for node in nodes}:
         unused = issued.unused(folder, [node.name for node in nodes], "citus")
-        risks = certificates.risks(folder, "citus_ca_dir", is_default="citus_ca_dir" not in nodes[0].values)
+        is_default, certificate = "citus_ca_dir" not in nodes[0].values, nodes[0].values.get("citus_ca_certificate")
+        risks = certificates.risks(folder, "citus_ca_dir", is_default, certificate)
         yield from ((text, []) for text in [*risks, *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
         yield (

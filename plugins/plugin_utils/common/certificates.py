@@ -2,6 +2,9 @@
 
 A CA has a folder: `ca.crt`, the one that signs, its `ca.key`, and `trusted/*.crt`, those that count beside it while
 servers move from one to another.
+
+The variables <role>_ca_certificate and <role>_ca_key replace `ca.crt` and `ca.key`; the rest of the directory still
+applies. The parameters `certificate` and `key` are their values, or "".
 """
 
 import ipaddress
@@ -30,7 +33,15 @@ def default_ca_dir(inventory_dir, *names):
     return str(previous if any(previous.glob("*")) else current)
 
 
-def check_presence(folder, variable, reports, host_copy):
+def read_authority(variables, role):
+    """Return {dir, certificate, key, passphrase}: the CA in a host's variables, for the certificates role.
+
+    The result contains secrets. `role` is "redis" or "citus".
+    """
+    return {name: variables[f"{role}_ca_{name}"] for name in ("dir", "certificate", "key", "passphrase")}
+
+
+def check_presence(folder, variable, reports, host_copy, certificate=""):
     """Return (errors, warnings) about a CA that is lost, or that the run would create.
 
     `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
@@ -38,13 +49,19 @@ def check_presence(folder, variable, reports, host_copy):
     """
     holders = ", ".join(dict.fromkeys(host for host, why in reports if why in (LOST, LEFT)))
     unchecked = ", ".join(dict.fromkeys(host for host, why in reports if why is None))
+    if holders and certificate:
+        return [
+            f"[TLS_CA_LOST] {variable.replace('_dir', '_certificate')}: is not the CA that signed the certificates of "
+            f"{holders}, so clients and peers would be locked out. Set it to that CA ({host_copy} on a host). To "
+            f"replace the CA, keep the previous one in {folder}/trusted (docs/certificate-authority.md)"
+        ], []
     if holders:
         return [
             f"[TLS_CA_LOST] {variable}: {folder} does not contain the CA that signed the certificates of {holders}. "
             f"A different CA would lock out clients and peers. Restore the directory. If the key is lost, copy "
             f"{host_copy} from a host into it and replace the CA (docs/certificate-authority.md)"
         ], []
-    if pathlib.Path(folder, "ca.crt").is_file() or all(why is None for _host, why in reports):
+    if certificate or pathlib.Path(folder, "ca.crt").is_file() or all(why is None for _host, why in reports):
         return [], []
     if unchecked:
         return [
@@ -71,8 +88,10 @@ def text_of(path):
     return pathlib.Path(path).read_text(encoding="utf-8").rstrip("\n") + "\n"
 
 
-def signing_authority(folder):
+def signing_authority(folder, certificate=""):
     """Return the certificate of the CA that signs; '' where it is not on the controller, or not there yet."""
+    if certificate:
+        return certificate.rstrip("\n") + "\n"
     path = pathlib.Path(folder, "ca.crt")
     return text_of(path) if path.is_file() else ""
 
@@ -82,12 +101,12 @@ def trusted_authorities(folder):
     return "".join(map(text_of, _beside(folder)))
 
 
-def problems(folder, variable, passphrase=""):
-    """Yield what is wrong with the files of a CA, as sentences; `variable` names its folder.
+def problems(folder, variable, passphrase="", certificate="", key=""):
+    """Yield what is wrong with the files and variables of a CA, as sentences; `variable` names its folder.
 
     A server that is given a damaged one lets nobody in any more. What is not there is not missed here.
     """
-    own, key = pathlib.Path(folder, "ca.crt"), pathlib.Path(folder, "ca.key")
+    own, key_file = pathlib.Path(folder, "ca.crt"), pathlib.Path(folder, "ca.key")
     if pathlib.Path(folder).is_file():
         yield f"[TLS_CA_DIR_IS_FILE] {variable}: {folder} is a file; write the folder that it is in"
     for path in misnamed([*pathlib.Path(folder).glob("ca.*"), *pathlib.Path(folder).glob("trusted/*")]):
@@ -102,33 +121,89 @@ def problems(folder, variable, passphrase=""):
                 f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} has a private key, which every host would get to read; "
                 "take that out of it"
             )
-    if own not in wrong and own.exists():
+    if certificate or key:
+        files = {path: text_of(path) for path in there if path not in wrong}
+        if error := _check_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
+            yield error
+    elif own not in wrong and own.exists():
         text = _cannot_sign(text_of(own), "".join(text_of(path) for path in there if path not in wrong))
         if text:
             yield with_prefix(f"{variable}: {own}", text)
-        text = _wrong_key(own, key, str(passphrase), variable.replace("_dir", "_passphrase")) if key.exists() else ""
+        text = key_file.exists() and _wrong_key(own, key_file, str(passphrase), variable.replace("_dir", "_passphrase"))
         if text:
-            yield with_prefix(f"{variable}: {key}", text)
+            yield with_prefix(f"{variable}: {key_file}", text)
 
 
-def risks(folder, variable, is_default=False):
+def _check_variables(prefix, certificate, key, passphrase, own, files):
+    """Return the first error in the CA variables, or "". `files` is {path: PEM} of `own` (ca.crt) and trusted/."""
+    name = f"{prefix}_certificate"
+    if not certificate:
+        return f"[TLS_CA_CERTIFICATE_MISSING] {name}: is empty, but {prefix}_key is set. Set both, or remove the key"
+    if "PRIVATE KEY-----" in certificate:
+        return f"[TLS_CERT_CONTAINS_KEY] {name}: contains a private key. Move the key to {prefix}_key"
+    first = _is_pem(certificate) and _load_certificate(certificate)
+    if not first:
+        return f"[TLS_CA_UNREADABLE] {name}: is not a PEM certificate. Set it to the content, with its line breaks"
+    if own in files and _load_certificate(files[own]) != first:
+        return (
+            f"[TLS_CA_CONFLICT] {name}: differs from the CA in {own}. If hosts still use that CA, move the file to "
+            f"{own.parent}/trusted/. Otherwise remove the file or the variable"
+        )
+    # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
+    trusted = [certificate, *(text for path, text in files.items() if path != own)]
+    if error := _cannot_sign(certificate, "\n".join(trusted)):
+        return with_prefix(f"{name}:", error)
+    return _check_key_variable(prefix, first, key, passphrase) if key else ""
+
+
+def _check_key_variable(prefix, certificate, key, passphrase):
+    """Unlike _wrong_key(), work in memory: the ssl module reads keys only from files."""
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.serialization import load_pem_private_key
+
+    name, is_encrypted = f"{prefix}_key", "ENCRYPTED" in key
+    if is_encrypted and not passphrase:
+        return f"[TLS_CA_PASSPHRASE_MISSING] {name}: is protected by a passphrase. Set {prefix}_passphrase"
+    try:
+        loaded = load_pem_private_key(key.encode(), str(passphrase).encode() if is_encrypted else None)
+    except (ValueError, TypeError, UnsupportedAlgorithm):
+        if is_encrypted:
+            return f"[TLS_CA_WRONG_PASSPHRASE] {name}: cannot be decrypted. Correct {prefix}_passphrase"
+        return f"[TLS_CA_KEY_UNREADABLE] {name}: is not a PEM private key. Set it to the content, with its line breaks"
+    if passphrase and not is_encrypted:
+        return f"[TLS_CA_WRONG_PASSPHRASE] {name}: has no passphrase. Remove {prefix}_passphrase"
+    if loaded.public_key() != certificate.public_key():
+        return f"[TLS_CA_KEY_MISMATCH] {name}: is not the key of the first certificate in {prefix}_certificate"
+    return ""
+
+
+def _load_certificate(text):
+    """Return the first certificate in PEM content, or None."""
+    from cryptography import x509
+
+    try:
+        return x509.load_pem_x509_certificate(text.encode())
+    except ValueError:
+        return None
+
+
+def risks(folder, variable, is_default=False, certificate=""):
     """Yield warnings about a CA that expires soon, that some clients reject, or that is at the previous default."""
     if is_default:
         yield from _warn_of_previous_default(pathlib.Path(folder), variable)
     path = pathlib.Path(folder, "ca.crt")
-    authority = _first_of(text_of(path)) if path.exists() and is_whole(path) else None
+    subject = f"{variable.replace('_dir', '_certificate')}: the CA" if certificate else f"{variable}: {path}"
+    text = certificate or (text_of(path) if is_whole(path) else "")
+    authority = _first_of(text) if text and _is_pem(text) else None
     ends = authority and _seconds(authority["notAfter"])
     if ends and 0 < ends - time.time() < DAYS_BEFORE * 24 * 3600:
         yield (
-            f"[TLS_CA_EXPIRING] {variable}: {path} ends on {_day(ends)}, and what it has signed with it; "
+            f"[TLS_CA_EXPIRING] {subject} ends on {_day(ends)}, and what it has signed with it; "
             "move to another CA before"
         )
-    if authority and not _has_key_usage(path):
+    if authority and not _has_key_usage(text):
         why = "does not say what its key is for, and clients on Python 3.13 refuse what it has signed"
-        yield (
-            f"[TLS_CA_NO_KEY_USAGE] {variable}: {path} {why}; move to another CA, which has keyUsage: keyCertSign, "
-            "cRLSign"
-        )
+        yield (f"[TLS_CA_NO_KEY_USAGE] {subject} {why}; move to another CA, which has keyUsage: keyCertSign, cRLSign")
 
 
 def _warn_of_previous_default(folder, variable):
@@ -157,12 +232,12 @@ def moved_in_part(variable, whys, left_out):
         )
 
 
-def _has_key_usage(path):
+def _has_key_usage(text):
     """Whether a CA has what RFC 5280 asks for, and VERIFY_X509_STRICT of OpenSSL with it."""
     from cryptography import x509
 
     try:
-        x509.load_pem_x509_certificate(path.read_bytes()).extensions.get_extension_for_class(x509.KeyUsage)
+        x509.load_pem_x509_certificate(text.encode()).extensions.get_extension_for_class(x509.KeyUsage)
     except x509.ExtensionNotFound:
         return False
     return True
@@ -185,10 +260,17 @@ def has_key(path):
 
 def is_whole(path):
     """Whether a file has certificates, and each of them can be read, as servers do it."""
+    try:
+        return _is_pem(text_of(path))
+    except (OSError, ValueError):
+        return False
+
+
+def _is_pem(text):
     import ssl
 
     try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text_of(path))
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
     # also where it has letters that programs on hosts do not take
     except (OSError, ValueError, TypeError):
         return False

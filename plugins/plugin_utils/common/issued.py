@@ -28,12 +28,14 @@ def common_name(text):
     return str(names[0].value) if names else ""
 
 
-def problems(folder, host, address, role, passphrase="", is_shown=False):
+def problems(folder, host, address, role, values, is_shown=False):
     """Yield what is wrong with that of a host, and with its CA, as sentences about variables of a role, redis or citus.
 
     `folder` is that of the CA, `address` where clients connect; `is_shown` says that other servers get to see it, too.
+    `values` are the host's variables.
     """
-    of_authority = [*certificates.problems(folder, f"{role}_ca_dir", passphrase)]
+    given = {name: values.get(f"{role}_ca_{name}") or "" for name in ("passphrase", "certificate", "key")}
+    of_authority = [*certificates.problems(folder, f"{role}_ca_dir", **given)]
     yield from of_authority
     paths = [_path(folder, host, kind) for kind in ("crt", "key")]
     for path in certificates.misnamed(_path(folder, host, kind) for kind in ("pem", "cer", "cert")):
@@ -51,7 +53,10 @@ def problems(folder, host, address, role, passphrase="", is_shown=False):
             "or take both away"
         )
         return
-    for text in _wrong(pathlib.Path(folder, "ca.crt"), paths, address, role, is_shown):
+    source = f"{role}_ca_certificate" if given["certificate"] else pathlib.Path(folder, "ca.crt")
+    for text in _wrong(
+        certificates.signing_authority(folder, given["certificate"]), source, paths, address, role, is_shown
+    ):
         yield with_prefix(f"{role}_ca_dir: {paths[0]}", text)
 
 
@@ -71,18 +76,18 @@ def _path(folder, host, kind):
     return pathlib.Path(folder, FOLDER, f"{host}.{kind}")
 
 
-def _wrong(authorities, pair, address, role, is_shown):
+def _wrong(authorities, source, pair, address, role, is_shown):
     # it takes 30 ms, which only those pay who have such certificates
     from cryptography import x509
     from cryptography.hazmat.primitives import serialization
 
     path, key_path = pair
-    if not authorities.is_file():
-        yield f"[TLS_CA_MISSING] is of a CA that is not there; write its certificate into {authorities}"
+    if not authorities:
+        yield f"[TLS_CA_MISSING] is of a CA that is not there; write its certificate into {source}"
         return
     try:
         own, *between = x509.load_pem_x509_certificates(path.read_bytes())
-        trusted = x509.load_pem_x509_certificates(authorities.read_bytes())
+        trusted = x509.load_pem_x509_certificates(authorities.encode())
         key_text = key_path.read_bytes()
         encrypted = key_text.startswith(certificates.VAULT_HEADER)
         key = None if encrypted else serialization.load_pem_private_key(key_text, None)
@@ -107,7 +112,7 @@ def _wrong(authorities, pair, address, role, is_shown):
         yield f"[TLS_CERT_EXPIRED] ended on {own.not_valid_after_utc:%Y-%m-%d}; put one there that is valid"
     if not _reaches([own, *between], trusted):
         yield (
-            f"[TLS_CERT_UNTRUSTED] does not lead to {authorities}; put the certificates between them below it, "
+            f"[TLS_CERT_UNTRUSTED] does not lead to {source}; put the certificates between them below it, "
             "or the right CA there"
         )
     if not _names(own, address):

@@ -5,6 +5,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
+    read_authority,
     signing_authority,
     trusted_authorities,
 )
@@ -69,8 +70,7 @@ class Application(Client):
 
     @property
     def redis_authority(self):
-        server = self.inventory[self.tls_deployment["nodes"][0]["host"]]
-        return {"dir": server["redis_ca_dir"], "passphrase": server["redis_ca_passphrase"]}
+        return read_authority(self.inventory[self.tls_deployment["nodes"][0]["host"]], "redis")
 
     def find_errors(self):
         """Return the errors of all application hosts."""
@@ -80,9 +80,9 @@ class Application(Client):
 
     def find_missing_authorities(self):
         """Return the paths of the CA certificates that the application needs and the controller lacks."""
-        directories = [self.redis_authority["dir"]] if self.tls_deployment else []
-        directories += [self.coordinator["citus_ca_dir"]] if self.env["ca"] else []
-        return [f"{directory}/ca.crt" for directory in directories if not os.path.isfile(f"{directory}/ca.crt")]
+        authorities = [self.redis_authority] if self.tls_deployment else []
+        authorities += [read_authority(self.coordinator, "citus")] if self.env["ca"] else []
+        return [f"{ca['dir']}/ca.crt" for ca in authorities if not signing_authority(ca["dir"], ca["certificate"])]
 
     def describe_files(self):
         """Return the files for managed_files. The first is the .env file."""
@@ -92,7 +92,8 @@ class Application(Client):
         files = [describe(env["path"], "0600", template="app.env.j2", vars=text, secret=True)]
         if env["ca"]:
             directory = self.coordinator["citus_ca_dir"]
-            files.append(describe(env["ca"], content=signing_authority(directory) + trusted_authorities(directory)))
+            certificate = signing_authority(directory, self.coordinator["citus_ca_certificate"])
+            files.append(describe(env["ca"], content=certificate + trusted_authorities(directory)))
         if env["policy"]:
             # Other users have no need to read the key names.
             files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
@@ -118,7 +119,7 @@ class Application(Client):
             "server": server,
             "authority": self.redis_authority,
             # Only the signing CA counts. Another trusted CA may be about to be removed.
-            "issuer": signing_authority(self.redis_authority["dir"]),
+            "issuer": signing_authority(self.redis_authority["dir"], self.redis_authority["certificate"]),
             "rotate": self.variables.get("redis_rotate_certificates") == self.tls_deployment["name"],
         }
 

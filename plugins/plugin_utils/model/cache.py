@@ -2,6 +2,7 @@
 
 import functools
 import os
+import re
 
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
@@ -17,6 +18,7 @@ PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
 UNIT_DIRECTORY = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
+PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
 class Cache(Model):
@@ -65,12 +67,21 @@ class Cache(Model):
         if not self.ca_path:
             return ""
         try:
-            certificate = self.inventory.source.read_file(self.ca_path)
+            certificate = self._read_citus_certificate() or self.inventory.source.read_file(self.ca_path)
         except AnsibleError:
             if not (may_be_missing or self["ansible_check_mode"]):
                 raise
             certificate = ""
         return f"{certificate}\n{trusted_authorities(os.path.dirname(self.ca_path))}"
+
+    def _read_citus_certificate(self):
+        """Return citus_ca_certificate if it replaces the file `ca_path`, or ""."""
+        for name in self.groups["citus_coordinator"][:1]:
+            node = self.inventory[name]
+            if node["citus_ca_certificate"] and self.ca_path == f"{node['citus_ca_dir']}/ca.crt":
+                # This role can run without the validation of Citus, and must not copy a misplaced key to hosts.
+                return "\n".join(PEM_CERTIFICATE.findall(str(node["citus_ca_certificate"])))
+        return ""
 
     def is_needed(self):
         """Whether the host has key families, or may still have the services of removed ones."""

@@ -107,7 +107,8 @@ class ServerModel(ClusterModel):
     def tls(self):
         """The `tls` option of citus_server."""
         directory = self["citus_ca_dir"]
-        authority, external = certificates.signing_authority(directory), issued.certificate(directory, self.host)
+        authority = certificates.signing_authority(directory, self["citus_ca_certificate"])
+        external = issued.certificate(directory, self.host)
         # Unless this node needs a certificate, the register belongs to another service on the host.
         signed = self.get_result("__certificates_signed") if self._needs_certificate(self.host) else {}
         return {
@@ -210,11 +211,7 @@ class ServerModel(ClusterModel):
             "needs_trust": bool(tls["authority"]) and (not self.report["tls"]["trusts"] or has_new_names),
             "needs_issued_key": needs and tls["issued"],
             "needs_signature": needs and not tls["issued"],
-            "authority": {
-                "dir": self["citus_ca_dir"],
-                "passphrase": self["citus_ca_passphrase"],
-                "name": "CA of the Citus nodes",
-            },
+            "authority": {**certificates.read_authority(self.variables, "citus"), "name": "CA of the Citus nodes"},
             "server": {
                 "key": tls["key"],
                 "names": tls["names"],

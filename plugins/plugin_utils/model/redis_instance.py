@@ -7,6 +7,7 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import rights as cache_rights
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_authority
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     certificates,
@@ -125,8 +126,7 @@ class RedisHost(Model):
     def describe_authority(self, deployment, host):
         """Return the CA of a deployment, from the variables of one of its instances."""
         return {
-            "dir": self.inventory[host]["redis_ca_dir"],
-            "passphrase": self.inventory[host]["redis_ca_passphrase"],
+            **read_authority(self.inventory[host], "redis"),
             "host": self.host,
             "name": f"CA of the Redis deployment {deployment}",
         }

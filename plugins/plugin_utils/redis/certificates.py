@@ -12,12 +12,12 @@ HEADER = "# Written by Cistern (redis_tls, redis_tls_port): where the deployment
 def of_server(authority, deployment, server, names, rotate=False, signed="", clients="no"):
     """Return what module_utils/host/certificate.py takes of a server.
 
-    `authority` is {dir, host}: the folder of its CA, and the host whose certificate may lie there. `clients` says
+    `authority` is a result of read_authority(), plus the `host` whose certificate may be in issued/. `clients` says
     whether others have to show one, as deployments have it.
     """
     folder = f"{trust.FOLDER}/{deployment}"
     of_host = issued.certificate(authority["dir"], authority.get("host", ""))
-    present = certificates.signing_authority(authority["dir"])
+    present = certificates.signing_authority(authority["dir"], authority.get("certificate"))
     return {
         "ca": f"{folder}/{trust.AUTHORITIES}",
         "certificate": f"{folder}/{server}.crt",
@@ -44,18 +44,18 @@ def problems(instance):
     if instance.tls() == "off":
         return
     yield from certificate_names(instance, "redis_certificate_names")
-    secret = instance.values.get("redis_ca_passphrase", "")
     # the bus of a cluster asks for one in any case (clusterAcceptHandler in src/cluster.c)
     is_shown = modes.of(instance.mode()).has_slots or (instance.linked() and instance.shown_by_clients() != "password")
-    yield from issued.problems(instance.authority, instance.name, str(instance.address()), "redis", secret, is_shown)
+    address = str(instance.address())
+    yield from issued.problems(instance.authority, instance.name, address, "redis", instance.values, is_shown)
 
 
 def risks(hosts):
     """Yield (refuse, sentence, names) of CAs that end soon, and of certificates that nobody gets or is asked for."""
-    by_folder: dict = {}
+    by_authority: dict = {}
     for host in hosts:
         if host.tls() != "off":
-            by_folder.setdefault(host.authority, []).append(host.name)
+            by_authority.setdefault(host.locate_authority(), []).append(host.name)
         elif host.shown_by_clients() != "password":
             why = "no client is asked for a certificate while redis_tls is off; write redis_tls: required"
             yield (
@@ -64,8 +64,10 @@ def risks(hosts):
                 [host.name],
             )
     explicit = {host.authority for host in hosts if "redis_ca_dir" in host.values}
-    for folder, names in by_folder.items():
-        of_authority = certificates.risks(folder, "redis_ca_dir", is_default=folder not in explicit)
+    for (folder, certificate), names in by_authority.items():
+        of_authority = certificates.risks(
+            folder, "redis_ca_dir", is_default=folder not in explicit, certificate=certificate
+        )
         for text in [*of_authority, *issued.unused(folder, names, "redis")]:
             yield False, text, names
 
@@ -106,7 +108,8 @@ def shared(deployment, authority, at_start=False):
 
     `at_start` says that a unit reads the CAs at its start alone.
     """
-    folder, present = f"{trust.FOLDER}/{deployment['name']}", certificates.signing_authority(authority["dir"])
+    folder = f"{trust.FOLDER}/{deployment['name']}"
+    present = certificates.signing_authority(authority["dir"], authority.get("certificate"))
     endpoints = HEADER.format(deployment["name"]) + "".join(f"{each}\n" for each in deployment["tls_endpoints"])
     contents = {
         trust.AUTHORITIES: present + certificates.trusted_authorities(authority["dir"]),
@@ -117,24 +120,25 @@ def shared(deployment, authority, at_start=False):
     return [{**found[0], "unit": True}, *found[1:]] if at_start else found
 
 
-def check_presence(declared, directories, observed):
+def check_presence(declared, authorities, observed):
     """Return (errors, warnings) about CAs that are lost, or that the run would create.
 
-    `directories` is {instance: its CA directory}. `observed` is {host: its report}, for the hosts that were reached.
+    `authorities` is {instance: Instance.locate_authority()}. `observed` is {host: its report}, for reachable hosts.
     """
     reports: dict = {}
     host_copies = {}
     for deployment in (each for each in declared.values() if each["tls"] != "off"):
         nodes = [node["host"] for node in deployment["nodes"]]
-        servers = [(host, "instance", directories[host]) for host in nodes]
-        servers += [(each["host"], "sentinel", directories[nodes[0]]) for each in deployment["sentinels"]]
-        for host, part, directory in servers:
+        servers = [(host, "instance", authorities[host]) for host in nodes]
+        servers += [(each["host"], "sentinel", authorities[nodes[0]]) for each in deployment["sentinels"]]
+        for host, part, authority in servers:
             why = (observed[host].get(part) or {}).get("certificate", "") if host in observed else None
-            reports.setdefault(directory, []).append((host, why))
-            host_copies[directory] = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
+            reports.setdefault(authority, []).append((host, why))
+            host_copies[authority] = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
     errors, warnings = [], []
-    for directory, host_copy in host_copies.items():
-        refusals, risks = certificates.check_presence(directory, "redis_ca_dir", reports[directory], host_copy)
+    for (directory, certificate), host_copy in host_copies.items():
+        reasons = reports[directory, certificate]
+        refusals, risks = certificates.check_presence(directory, "redis_ca_dir", reasons, host_copy, certificate)
         errors += refusals
         warnings += risks
     return errors, warnings

@@ -19,6 +19,7 @@ SHARED = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
+    *("redis_ca_certificate", "redis_ca_key"),
 )
 DIFFERS = (
     "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts; write it once, into the group_vars of the deployment"

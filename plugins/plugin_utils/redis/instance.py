@@ -130,6 +130,10 @@ class Instance(typing.NamedTuple):
         """Return how far TLS is to be introduced; YAML reads a bare `off` as false."""
         return str(self.values.get("redis_tls") or "off")
 
+    def locate_authority(self):
+        """Return (CA directory, redis_ca_certificate or "")."""
+        return self.authority, self.values.get("redis_ca_certificate") or ""
+
     def shown_by_clients(self):
         """Return what clients show that come by TLS: a `password`, `both` that and a certificate, or either."""
         return str(self.values.get("redis_tls_clients") or "password")

@@ -83,7 +83,9 @@ def sentinels_alone(instances, sentinel_hosts, declared):
                 values.update(
                     redis_tls=first.tls(), redis_mode=first.mode(), redis_tls_clients=first.shown_by_clients()
                 )
-                authority = first.authority
+                # The key is validated on the instances.
+                authority, certificate = first.locate_authority()
+                values.update(redis_ca_certificate=certificate, redis_ca_key="")
             found = None if not host.sentinel else redis_tls.REQUIRED if host.sentinel["tls"] else redis_tls.OFF
             yield host._replace(authority=authority, values=values, tls_found=found)
 

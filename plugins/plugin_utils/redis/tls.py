@@ -11,6 +11,7 @@ From one of them to its neighbour the servers of a deployment go in any order: e
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import trusted_authorities
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import TLS
@@ -98,6 +99,14 @@ def step(target, found):
 
 def _names(watching):
     return {name: {each.name for each in hosts} for name, hosts in watching.items()}
+
+
+def _identify_authority(instance, deployment):
+    """Return a value that is equal for deployments that sign with the same CA and trust the same CAs."""
+    directory, certificate = instance.locate_authority()
+    if certificate:
+        return certificate.rstrip("\n"), trusted_authorities(directory)
+    return str(instance.values.get("redis_ca_dir", deployment))
 
 
 def _together(members_of, sentinels_of):
@@ -217,7 +226,7 @@ def of_deployments(members_of, deployments):
         declared = {name: members_of[name][0].tls() for name in names}
         hosts = [each.name for name in names for each in members_of[name]]
         speaking = [name for name in names if declared[name] != OFF]
-        folders = {str(members_of[name][0].values.get("redis_ca_dir", name)) for name in speaking}
+        folders = {_identify_authority(members_of[name][0], name) for name in speaking}
         if len({level == REQUIRED for level in declared.values()}) > 1:
             levels_text = ", ".join(f"{name} {level}" for name, level in declared.items())
             yield (
@@ -232,6 +241,6 @@ def of_deployments(members_of, deployments):
                 True,
                 f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(speaking)} have a Sentinel in common, "
                 "whose certificate is of one CA; "
-                "write the same redis_ca_dir for them",
+                "write the same redis_ca_dir for them, and the same redis_ca_certificate if one of them has it",
                 hosts,
             )

@@ -12,6 +12,8 @@ argument_specs:
         required: true
         options:
           dir: {description: Folder of V(ca.key) and V(ca.crt) on the controller., type: path, required: true}
+          certificate: {description: PEM content that replaces V(ca.crt)., type: str, default: ''}
+          key: {description: PEM content that replaces V(ca.key) if there is a C(certificate)., type: str, default: '', no_log: true}
           passphrase: {description: Of its key; empty for none., type: str, default: '', no_log: true}
           name: {description: Common name of a new one., type: str}
   certificate:

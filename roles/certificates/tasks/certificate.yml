@@ -11,6 +11,7 @@
       {{ certificates_authority.dir }} on the controller has no ca.key, and {{ inventory_hostname }} is due a certificate. Put the key
       there; one of a server that somebody else has issued goes by issued/{{ inventory_hostname }}.crt and issued/{{ inventory_hostname }}.key.
     quiet: true
+  when: not __certificates_uses_variables
 
 - name: Certificates | Refuse to sign with a key that is not opened
   ansible.builtin.assert:
@@ -20,8 +21,20 @@
       {{ certificates_authority.dir }}/ca.key has a passphrase, and {{ inventory_hostname }} is due a certificate. Write it into the vault, as
       redis_ca_passphrase or citus_ca_passphrase.
     quiet: true
-  vars:
-    __certificates_key: "{{ lookup('ansible.builtin.file', certificates_authority.dir ~ '/ca.key') }}"
+  when: not __certificates_uses_variables
+
+- name: Certificates | Require a key variable that stays in memory
+  ansible.builtin.assert:
+    that: certificates_authority.key != '' and not lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES')
+    fail_msg: >-
+      {% if certificates_authority.key == '' -%}
+      [TLS_CA_KEY_MISSING] {{ inventory_hostname }} needs a new certificate, but only the CA's certificate variable is set.
+      Set redis_ca_key or citus_ca_key too.
+      {%- else -%}
+      [TLS_CA_KEY_EXPOSED] With keep_remote_files, Ansible would write the CA key to disk. Unset ANSIBLE_KEEP_REMOTE_FILES.
+      {%- endif %}
+    quiet: true
+  when: __certificates_uses_variables
 
 - name: Certificates | Make the folder of keys
   ansible.builtin.file:
@@ -72,9 +85,9 @@
   community.crypto.x509_certificate_pipe:
     csr_content: "{{ __certificates_request.csr }}"
     provider: ownca
-    ownca_path: "{{ certificates_authority.dir }}/ca.crt"
-    # The lookup decrypts a vault-encrypted key.
-    ownca_privatekey_content: "{{ lookup('ansible.builtin.file', certificates_authority.dir ~ '/ca.key') }}"
+    ownca_path: "{{ omit if __certificates_uses_variables else certificates_authority.dir ~ '/ca.crt' }}"
+    ownca_content: "{{ certificates_authority.certificate if __certificates_uses_variables else omit }}"
+    ownca_privatekey_content: "{{ __certificates_key }}"
     ownca_privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
     # the clock of the host may be behind
     ownca_not_before: -1d
@@ -82,3 +95,6 @@
   register: __certificates_signed
   delegate_to: localhost
   become: false
+  vars:
+    # Without pipelining, Ansible writes the module's arguments, including the key, to a temporary file.
+    ansible_pipelining: true

@@ -1,3 +1,8 @@
 ---
 # What a certificate says of the names by which clients call its server.
 __certificates_names: "{{ certificates_server.names | map('cistern.core.alternative_name') | list }}"
+# Whether the CA comes from variables instead of ca.crt and ca.key.
+__certificates_uses_variables: "{{ certificates_authority.certificate | default('') != '' }}"
+# The lookup decrypts a vault-encrypted file.
+__certificates_key: >-
+  {{ certificates_authority.key if __certificates_uses_variables else lookup('ansible.builtin.file', certificates_authority.dir ~ '/ca.key') }}

@@ -44,6 +44,8 @@ citus_restart_policy: rolling
 
 # -- certificates of the nodes
 citus_ca_dir: "{{ inventory_dir | default(playbook_dir, true) | cistern.core.default_ca_dir('citus') }}"
+citus_ca_certificate: ''
+citus_ca_key: ''
 citus_ca_passphrase: ''
 citus_certificate_names: []
 citus_certificate_days: 397

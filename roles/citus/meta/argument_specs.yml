@@ -219,8 +219,20 @@ argument_specs:
           - A CA at the previous default, C(pki/citus), remains in use.
         type: path
         default: .cistern-pki/citus below the folder of the inventory
+      citus_ca_certificate:
+        description:
+          - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
+          - If set, no CA is created, and it replaces C(ca.crt) in O(citus_ca_dir). C(trusted/) and C(issued/) there still apply.
+        type: str
+        default: ''
+      citus_ca_key:
+        description:
+          - The private key of O(citus_ca_certificate) as PEM content. Keep it in Ansible Vault. It is never written to disk.
+          - Only runs that sign a certificate need it.
+        type: str
+        default: ''
       citus_ca_passphrase:
-        description: Passphrase of C(ca.key). Empty is none.
+        description: Passphrase of C(ca.key) or O(citus_ca_key). Empty is none.
         type: str
         default: ''
       citus_certificate_names:

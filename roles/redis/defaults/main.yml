@@ -40,6 +40,8 @@ redis_tls_clients: password
 redis_tls_port: "{{ redis_port | int + 1000 }}"
 redis_sentinel_tls_port: "{{ redis_sentinel_port | int + 1000 }}"
 redis_ca_dir: "{{ inventory_dir | default(playbook_dir, true) | cistern.core.default_ca_dir('redis', redis_deployment) }}"
+redis_ca_certificate: ''
+redis_ca_key: ''
 redis_ca_passphrase: ''
 redis_certificate_names: []
 redis_certificate_days: 397

@@ -225,8 +225,20 @@ argument_specs:
           - A CA at the previous default, C(pki/redis/<deployment>), remains in use.
         type: path
         default: .cistern-pki/redis/ and redis_deployment below the folder of the inventory
+      redis_ca_certificate:
+        description:
+          - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
+          - If set, no CA is created, and it replaces C(ca.crt) in O(redis_ca_dir). C(trusted/) and C(issued/) there still apply.
+        type: str
+        default: ''
+      redis_ca_key:
+        description:
+          - The private key of O(redis_ca_certificate) as PEM content. Keep it in Ansible Vault. It is never written to disk.
+          - Only runs that sign a certificate need it.
+        type: str
+        default: ''
       redis_ca_passphrase:
-        description: Passphrase of C(ca.key). Empty is none.
+        description: Passphrase of C(ca.key) or O(redis_ca_key). Empty is none.
         type: str
         default: ''
       redis_certificate_names:

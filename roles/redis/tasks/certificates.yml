@@ -10,7 +10,7 @@
     apply: {become: false, delegate_to: localhost, throttle: 1}
   vars:
     certificates_authority: "{{ __redis_tls.authority }}"
-  when: not (__redis_tls.authority.dir ~ '/ca.crt') is file and not ansible_check_mode
+  when: not __redis_tls.authority.certificate and not (__redis_tls.authority.dir ~ '/ca.crt') is file and not ansible_check_mode
 
 # A new member needs these to query its peers before it starts.
 - name: Install the trusted CAs

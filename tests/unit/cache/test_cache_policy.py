@@ -175,6 +175,16 @@ def test_changed_credentials_restart_the_watcher():
     assert len(read) == 3 and read <= set(units["units"][0]["files"])
 
 
+def test_warming_trusts_the_citus_ca_variable():
+    pem = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
+    citus = {"groups": {"citus_coordinator": ["a"]}, "citus_ca_dir": "/missing"}
+    citus["citus_ca_certificate"] = f"{pem}\n-----BEGIN PRIVATE KEY-----\nBBBB\n-----END PRIVATE KEY-----\n"
+    warm = {**QUERY, "every": "1h"}
+    units = str(derive("units", warm, ca="/missing/ca.crt", **citus))
+    assert "AAAA" in units and "BBBB" not in units
+    assert "BEGIN CERTIFICATE-----\\nAAAA" not in str(derive("units", warm, ca=model.__file__, **citus))
+
+
 def test_missing_database_ca_is_an_error_only_when_applying():
     """The Citus CA does not exist until site.yml has applied the Citus role once."""
     warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"

@@ -312,3 +312,10 @@ def test_upgrades_omit_unchanged_packages():
 )
 def test_detects_downgrades(has, gets, down):
     assert bool(package_model.find_downgrades({"package": {"has": has, "gets": gets}})) is down
+
+
+def test_ca_variables_replace_the_directory():
+    ca, registers = {"citus_ca_certificate": "CERTIFICATE", "citus_ca_key": "SECRET"}, {"db1": observed(why="none")}
+    plan, server = (derive(part, "db1", registers, **ca) for part in ("certificates", "server"))
+    assert plan["needs_signature"] and not plan["needs_authority"] and plan["authority"]["key"] == "SECRET"
+    assert server["tls"]["ca_content"] == "CERTIFICATE\n" and "SECRET" not in str(server)

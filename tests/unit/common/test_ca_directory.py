@@ -122,7 +122,8 @@ def test_signs_with_vault_encrypted_key(project):
             tasks[-1],
             {"copy": {"content": "{{ __certificates_signed.certificate }}", "dest": f"{project}/signed.crt"}},
         ],
-        *("-e", "@request.json", "--vault-password-file", "password", "-vvv"),
+        *("-e", "@request.json", "-e", f"@{ROOT}/roles/certificates/vars/main.yml"),
+        *("--vault-password-file", "password", "-vvv"),
     )
     signed, authority = (
         x509.load_pem_x509_certificate(path.read_bytes()) for path in (project / "signed.crt", key.with_suffix(".crt"))
@@ -163,7 +164,7 @@ def test_new_deployment_does_not_replace_a_shared_ca(tmp_path, observed, error):
         "new": {"name": "new", "tls": "required", "nodes": [{"host": "new1"}], "sentinels": []},
         "plain": {"name": "plain", "tls": "off", "nodes": [{"host": "plain1"}], "sentinels": []},
     }
-    directories = dict.fromkeys(["old1", "new1", "plain1"], str(tmp_path))
+    directories = dict.fromkeys(["old1", "new1", "plain1"], (str(tmp_path), ""))
     observed = {**observed, "new1": {"instance": {"certificate": NONE}}}
     assert redis_certificates.check_presence(declared, directories, observed) == ([error], [])
 

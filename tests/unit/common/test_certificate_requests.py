@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 TASKS = yaml.safe_load(Path("roles/certificates/tasks/certificate.yml").read_text(encoding="utf-8"))
-[_KEY, OPENED, GUARD] = [task for task in TASKS if "ansible.builtin.assert" in task]
+[_KEY, OPENED, _KEY_VARIABLE, GUARD] = [task for task in TASKS if "ansible.builtin.assert" in task]
 CLIENT, SERVER = x509.ExtendedKeyUsageOID.CLIENT_AUTH, x509.ExtendedKeyUsageOID.SERVER_AUTH
 NAMED = x509.SubjectAlternativeName([x509.DNSName("redis1")])
 ANOTHER = x509.SubjectAlternativeName([x509.DNSName("redis1"), x509.DNSName("redis2")])
@@ -61,7 +61,7 @@ def test_a_host_gets_what_it_was_told_to_ask_for(names, extensions, as_client, a
     [("PRIVATE KEY", "", True), ("ENCRYPTED PRIVATE KEY", "", False), ("ENCRYPTED PRIVATE KEY", "sesame", True)],
 )
 def test_a_key_that_is_not_opened_signs_nothing(key, passphrase, may):
-    variables = dict.fromkeys(OPENED["vars"], f"-----BEGIN {key}-----\n")
+    variables = {"__certificates_key": f"-----BEGIN {key}-----\n"}
     variables["certificates_authority"] = {"passphrase": passphrase}
     templar = Templar(loader=DataLoader(), variables=variables)
     assert templar.evaluate_conditional(trust_as_template(OPENED["ansible.builtin.assert"]["that"])) is may

@@ -183,3 +183,10 @@ def test_summary_prefers_the_roles_after_a_switchover():
     registers["b"]["__redis_verified"] = {"members": members}
     assert {"Primary b", "Replicas a"} <= {*describe()} and "-h 192.0.2.2 -p 6379" in describe()[-1]
     assert PASSWORD not in "".join(describe())
+
+
+def test_ca_variables_replace_the_directory():
+    ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
+    model = RedisInstance(resolve_checked({"a": ca}))
+    assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"
+    assert "SECRET" not in str(model.describe_instance())

@@ -1,0 +1,200 @@
+"""A CA in the variables <role>_ca_certificate and <role>_ca_key."""
+
+import copy
+import json
+import os
+import sys
+import time
+
+import local_role
+import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, NONE
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import node, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from cryptography import x509
+from issued_certificates import authority, certificate, openssl
+from messages import Message, codes_in
+from test_ca_directory import ROOT, ansible
+
+PASSWORD = "long enough for a test"
+
+
+@pytest.fixture(scope="module")
+def source(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("source")
+    (directory / "issued").mkdir()
+    authority(directory, "root")
+    authority(directory, "other")
+    authority(directory, "intermediate", by="root")
+    certificate(directory, "root", host="a")
+    openssl(directory, "pkey", "-in", "root.key", "-aes256", "-passout", "pass:right", "-out", "encrypted.key")
+    return directory
+
+
+@pytest.fixture(scope="module")
+def pem(source):
+    """{file name: content}."""
+    files = {path.name: path.read_text() for path in source.rglob("*.*")}
+    files["chain"] = files["intermediate.crt"] + files["root.crt"]
+    return {**files, "both": files["root.crt"] + files["root.key"], "truncated": files["root.key"][:120]}
+
+
+def validate(role, directory, **hosts):
+    """Return the errors of hosts, each given as {suffix of a CA variable: value}."""
+    variables = {
+        name: {"ansible_host": f"192.0.2.{number}", **{f"{role}_ca_{key}": value for key, value in own.items()}}
+        for number, (name, own) in enumerate(hosts.items(), 1)
+    }
+    play = {f"{role}_password": PASSWORD, f"{role}_ca_dir": str(directory)}
+    play |= {"redis_tls": "required", "redis_mode": "replication", "redis_deployment": "cache"}
+    known = local_role.resolve(role, "a", variables, {role: [*hosts], "citus_coordinator": ["a"]}, **play).inventory
+    if role == "citus":
+        return citus_inventory.check([node.read(known, name) for name in hosts], schema.options(), {})[0]
+    instances = [instance.read(known, name) for name in hosts]
+    return redis_inventory.check(instances, redis_schema.options(), redis_schema.load())[0]
+
+
+for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
+
+
+@for_each_role
+@pytest.mark.parametrize(
+    ("ca", "key", "passphrase", "code"),
+    [
+        ("root.crt", "root.key", "", None),
+        ("root.crt", "", "", None),
+        ("chain", "intermediate.key", "", None),
+        ("root.crt", "encrypted.key", "right", None),
+        ("", "root.key", "", "TLS_CA_CERTIFICATE_MISSING"),
+        ("/path/to/ca.crt", "", "", "TLS_CA_UNREADABLE"),
+        ("both", "", "", "TLS_CERT_CONTAINS_KEY"),
+        ("root.key", "root.crt", "", "TLS_CERT_CONTAINS_KEY"),
+        ("a.crt", "a.key", "", "TLS_CA_CANNOT_SIGN"),
+        ("intermediate.crt", "intermediate.key", "", "TLS_CA_CHAIN_INCOMPLETE"),
+        ("chain", "root.key", "", "TLS_CA_KEY_MISMATCH"),
+        ("root.crt", "truncated", "", "TLS_CA_KEY_UNREADABLE"),
+        ("root.crt", "encrypted.key", "", "TLS_CA_PASSPHRASE_MISSING"),
+        ("root.crt", "encrypted.key", "wrong", "TLS_CA_WRONG_PASSPHRASE"),
+        ("root.crt", "root.key", "needless", "TLS_CA_WRONG_PASSPHRASE"),
+    ],
+)
+def test_validates_variables(pem, tmp_path, role, ca, key, passphrase, code):
+    own = {"certificate": pem.get(ca, ca).strip(), "key": pem.get(key, ""), "passphrase": passphrase}
+    errors = validate(role, tmp_path, a=own, b=own)
+    assert errors == ([Message(code, f"{role}_ca_")] if code else [])
+    assert pem["root.key"].splitlines()[1] not in str(errors)
+    assert [*tmp_path.iterdir()] == []
+
+
+@for_each_role
+def test_omits_key_of_wrong_type_from_error(pem, tmp_path, role):
+    own = {"certificate": pem["root.crt"], "key": ["not this"]}
+    [error] = validate(role, tmp_path, a=own, b=own)
+    assert error == Message("VAR_WRONG_TYPE") and "not this" not in error
+
+
+@for_each_role
+def test_rejects_members_with_different_cas(pem, tmp_path, role):
+    a, b = ({"certificate": pem[f"{name}.crt"], "key": pem[f"{name}.key"]} for name in ("root", "other"))
+    assert validate(role, tmp_path, a=a, b=b) == [
+        Message("VAR_DIFFERS_BETWEEN_HOSTS", f"{role}_ca_{name}") for name in ("certificate", "key")
+    ]
+
+
+@for_each_role
+@pytest.mark.parametrize(
+    ("path", "name", "codes"),
+    [("ca.crt", "root", []), ("ca.crt", "other", ["TLS_CA_CONFLICT"]), ("trusted/old.crt", "other", [])],
+)
+def test_rejects_different_ca_in_directory(pem, tmp_path, role, path, name, codes):
+    (tmp_path / "trusted").mkdir()
+    (tmp_path / path).write_text(pem[f"{name}.crt"])
+    own = {"certificate": pem["root.crt"]}
+    assert codes_in(validate(role, tmp_path, a=own, b=own)) == codes
+
+
+@for_each_role
+@pytest.mark.parametrize(("name", "codes"), [("root", []), ("other", ["TLS_CERT_UNTRUSTED"])])
+def test_checks_issued_certificates_against_variable(pem, source, role, name, codes):
+    own = {"certificate": pem[f"{name}.crt"]}
+    assert codes_in(validate(role, source, a=own, b=own)) == codes
+
+
+@pytest.mark.parametrize(("name", "is_rejected"), [("root", False), ("other", True)])
+def test_deployments_with_a_shared_sentinel_need_the_same_certificate(pem, tmp_path, name, is_rejected):
+    hosts = {
+        host: {"redis_deployment": host, "redis_ca_certificate": pem[f"{ca}.crt"], "redis_ca_dir": f"{tmp_path}/{host}"}
+        for host, ca in (("a", "root"), ("b", name))
+    }
+    hosts["watch"] = {"redis_ca_key": pem["root.key"]}
+    play = {"redis_password": PASSWORD, "redis_mode": "sentinel", "redis_tls": "required"}
+    known = local_role.resolve("redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play)
+    *servers, sentinel = (instance.read(known.inventory, host) for host in hosts)
+    errors, _warnings = redis_inventory.check(servers, redis_schema.options(), redis_schema.load(), [sentinel])
+    assert [code for code in codes_in(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
+
+
+def test_application_receives_certificate_without_key(pem, tmp_path):
+    groups = {"app": {"hosts": {"app1": {"app_env_owner": tmp_path.owner(), "app_env_group": tmp_path.group()}}}}
+    groups["app"]["vars"] = {"app_env_path": f"{tmp_path}/srv/.env", "ansible_python_interpreter": sys.executable}
+    own = {"citus_password": PASSWORD, "citus_ca_certificate": pem["root.crt"], "citus_ca_key": pem["root.key"]}
+    groups["citus"] = {"hosts": {"db1": {**own, "ansible_host": "192.0.2.1"}}}
+    (tmp_path / "hosts.yml").write_text(json.dumps(groups))
+    options = ("-i", "hosts.yml", "-c", "local", "-e", "ansible_become=false", "-vvv", "--diff")
+    output = ansible(tmp_path, "ansible-playbook", "cistern.core.app_env", *options)
+    assert (tmp_path / "srv/citus-ca.crt").read_text() == pem["root.crt"]
+    assert pem["root.key"].splitlines()[2] not in output
+
+
+def test_reports_expiry(pem, tmp_path, monkeypatch):
+    given = {"folder": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
+    assert [*certificates.risks(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
+    monkeypatch.setattr(time, "time", lambda: 2**33)
+    assert [*certificates.problems(**given)] == [Message("TLS_CA_EXPIRED", "citus_ca_certificate")]
+
+
+@pytest.mark.parametrize(("reason", "errors"), [(NONE, []), (LEFT, [Message("TLS_CA_LOST", "citus_ca_certificate")])])
+def test_needs_no_directory_but_keeps_existing_certificates_trusted(pem, tmp_path, reason, errors):
+    reports = [("a", reason), ("b", None)]
+    assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
+
+
+def test_signs_with_vaulted_key_in_memory(pem, tmp_path):
+    vaulted = VaultLib().encrypt(pem["intermediate.key"], VaultSecret(b"secret")).decode()
+    (tmp_path / "vault.yml").write_text(f"redis_ca_key: !vault {json.dumps(vaulted)}")
+    (tmp_path / "password").write_text("secret")
+    (tmp_path / "default.cfg").touch()
+    server = {"key": f"{tmp_path}/a.key", "owner": os.getuid(), "common_name": "a", "names": ["a"], "days": 1}
+    variables = {
+        "ansible_python_interpreter": sys.executable,
+        "redis_ca_certificate": pem["chain"],
+        "redis_ca_dir": f"{tmp_path}/pki",
+        "certificates_authority": certificates.read_authority(
+            {name: f"{{{{ {name} }}}}" for name in role_files.options("redis")}, "redis"
+        ),
+        "redis_ca_passphrase": "",
+        "certificates_server": server,
+    }
+    # Creating the key directory needs root.
+    tasks = copy.deepcopy(role_files.read("certificates", "tasks/certificate.yml"))
+    tasks = [task for task in tasks if "ansible.builtin.file" not in task]
+    for task in tasks:
+        task.get("community.crypto.openssl_privatekey", {}).pop("group", None)
+    save = {"copy": {"content": "{{ __certificates_signed | to_json }}", "dest": f"{tmp_path}/signed.json"}}
+    play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": [*tasks, save]}
+    play["vars_files"] = ["vault.yml", f"{ROOT}/roles/certificates/vars/main.yml"]
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+
+    command = ("ansible-playbook", "play.yml", "--vault-password-file", "password", "-vvv", "--diff")
+    output = ansible(tmp_path, *command, config=tmp_path / "default.cfg")
+
+    signed = x509.load_pem_x509_certificate(json.loads((tmp_path / "signed.json").read_text())["certificate"].encode())
+    signed.verify_directly_issued_by(x509.load_pem_x509_certificate(pem["intermediate.crt"].encode()))
+    assert "AnsiballZ_openssl_csr_pipe.py" in output and "AnsiballZ_x509_certificate_pipe.py" not in output
+    written = "".join(path.read_text() for path in tmp_path.iterdir())
+    assert pem["intermediate.key"].splitlines()[2] not in output + written
