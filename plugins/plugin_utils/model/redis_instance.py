@@ -391,11 +391,13 @@ class RedisInstance(RedisHost):
         return [managed_file(f"{trust.FOLDER}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
 
     def describe_certificates(self):
-        if not self.has_tls or self.is_halted:
+        if not self.has_tls:
             return {"is_needed": False}
         # The instances of a deployment on one machine share the client certificate.
         report, issues_client = self.observed.get("instance", {}), self.machine["is_first"]
-        return self.describe_issuing(report, [self.deployment], self.authority, self.certificate, issues_client)
+        issuing = self.describe_issuing(report, [self.deployment], self.authority, self.certificate, issues_client)
+        # The tasks read this again after another member has failed in one of them.
+        return {**issuing, "is_needed": issuing["is_needed"] and not self.is_halted}
 
     # Users
 

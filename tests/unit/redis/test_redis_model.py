@@ -116,6 +116,13 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
     assert {*plan(redis_restart_policy="report").values()} == {-1}
 
 
+def test_certificate_tasks_keep_their_input_after_another_member_fails():
+    hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
+    registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
+    issuing = SPECS["certificates"](resolve_checked(hosts, registers=registers, ansible_play_hosts=["a"]))
+    assert (issuing["is_needed"], issuing["reason"]) == (False, "expired")
+
+
 def test_ignores_the_plan_of_an_earlier_play():
     earlier = {"__redis_due": {"id": "earlier", "deployments": {"sessions": {}}}}
     assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
