@@ -106,6 +106,8 @@ def remove_shard(cluster):
     cluster.run({"redis_remove": ",".join(node.name for node in cluster.new)}, "redis_remove")
     assert not any(node.role() for node in cluster.new), "a server that was removed runs"
     cluster.declare(has_joined=False)
+    # Remove the hosts from the firewall rules and backup jobs of the others.
+    cluster.run()
 
 
 event("cluster-live-change", "live configuration change on all nodes", lost=0, gap=NO_GAP)(live_change)
