@@ -11,10 +11,12 @@ changed:
   - >-
     The strategies ``free`` and ``host_pinned`` (``PLAY_STRATEGY_UNSUPPORTED``), and a ``serial`` value that splits a replicated Redis
     deployment (``PLAY_SERIAL_UNSUPPORTED``), are refused before any change.
+  - "``site.yml`` ignores ``redis_backup_now``. Use ``redis_backup.yml``."
 removed:
   - "``playbooks/health.yml``. The roles and playbooks end with the health check."
   - All remaining filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``.
 fixed:
+  - "``redis_remove.yml`` no longer fails on an undefined variable when it stops a Sentinel."
   - Play variables, role variables and role parameters follow Ansible's precedence and are validated, also with ``--limit``.
   - The roles work on the implicit localhost, and the playbooks gather facts if variables use them.
   - "``--list-tags`` lists the documented tags, and ``--start-at-task`` fails with an explanation (``ROLE_TASKS_SKIPPED``)."

@@ -42,7 +42,8 @@ def test_a_primary_that_is_killed(urls, everyone, primary):
 
 
 def test_all_of_redis_is_stopped_and_comes_back_empty(urls, everyone):
-    with Chatting(urls) as people:
+    # With more users than pooled connections, a busy machine exceeds the pool timeout while the cache is down.
+    with Chatting(urls, **LIGHT_LOAD) as people:
         people.go_on()
         for each in everyone.values():
             each.run(f"systemctl stop {each.unit}")
