@@ -73,7 +73,7 @@ def describe_removal(variables):
     leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
     affected = {node["deployment"] for node in leaving["instances"].values()}
     stays = instance.has_instance and instance.deployment_name in affected
-    removal = {
+    removal: dict = {
         "instance": {},
         "backup": {},
         "sentinel": {},

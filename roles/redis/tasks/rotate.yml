@@ -12,8 +12,9 @@
     that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
     fail_msg: >-
       [REDIS_ROTATION_CERTIFICATE_PENDING]
-      The Sentinel of {{ inventory_hostname }} is due a certificate, since {{ __redis_sentinel_certificates.reason or __redis_sentinel_certificates.client_reason }}. Write the
-      former passwords once more, run playbooks/redis.yml, and change them then. Nothing was changed.
+      The Sentinel of {{ inventory_hostname }} needs a certificate, because
+      {{ __redis_sentinel_certificates.reason or __redis_sentinel_certificates.client_reason }}. Restore the previous passwords, run
+      playbooks/redis.yml, and then change them. Nothing was changed.
     quiet: true
   when: inventory_hostname in __redis_check.sentinels
   tags: [redis, redis_rotate]
