@@ -27,12 +27,10 @@
   ansible.builtin.assert:
     that: certificates_authority.key != '' and not lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES')
     fail_msg: >-
-      {% if certificates_authority.key == '' -%}
-      [TLS_CA_KEY_MISSING] {{ inventory_hostname }} needs a new certificate, but only the CA's certificate variable is set.
-      Set redis_ca_key or citus_ca_key too.
-      {%- else -%}
-      [TLS_CA_KEY_EXPOSED] With keep_remote_files, Ansible would write the CA key to disk. Unset ANSIBLE_KEEP_REMOTE_FILES.
-      {%- endif %}
+      {{ '[TLS_CA_KEY_EXPOSED] With keep_remote_files, Ansible would write the CA key to disk. Unset ANSIBLE_KEEP_REMOTE_FILES.'
+         if certificates_authority.key != '' else
+         '[TLS_CA_KEY_MISSING] ' ~ inventory_hostname ~ ' needs a new certificate, but only the CA certificate is set. '
+         ~ 'Set redis_ca_key or citus_ca_key too.' }}
     quiet: true
   when: __certificates_uses_variables
 
