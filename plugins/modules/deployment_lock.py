@@ -11,7 +11,7 @@ DOCUMENTATION = r"""
 module: deployment_lock
 short_description: Lock a deployment until ansible-playbook exits
 description:
-  - Delegate the task to each member in turn, in the order of P(cistern.core.lock_candidates#filter). The first two
+  - Delegate the task to each member in turn, in alphabetical order so that all runs agree. The first two
     reachable machines store a lease, and the others are not contacted.
   - A background process on the controller renews each lease and deletes it when C(ansible-playbook) exits.
   - Fails if another active run holds the lock. Never reports a change, and does nothing in check mode.
@@ -27,9 +27,9 @@ options:
 EXAMPLES = r"""
 - name: Lock the deployment
   cistern.core.deployment_lock:
-    name: "{{ item.name }}"
-  loop: "{{ {'cache': {'instances': groups.cache}} | cistern.core.lock_candidates('redis', ['cache']) }}"
-  delegate_to: "{{ item.host }}"
+    name: redis-cache
+  loop: "{{ groups.cache | sort }}"
+  delegate_to: "{{ item }}"
   run_once: true
 """
 RETURN = r"""

@@ -50,6 +50,7 @@ class _Managed(Server):
     def role_variables(self, **play):
         """Return the variables that the role's model receives on this host, with these play variables."""
         hosts, groups = self.deployment.hostvars, {"redis": [instance.name for instance in self.deployment.instances]}
+        groups |= self.deployment.variables.get("groups", {})
         registers = dict.fromkeys(hosts, {"__redis_check": self.deployment.check_result()})
         play["inventory_dir"] = str(self.deployment.network.directory)
         return local_role.resolve("redis", self.name, hosts, groups, registers, **play)
