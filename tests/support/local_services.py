@@ -14,7 +14,8 @@ import uuid
 from pathlib import Path
 
 LAB_PROGRAMS = Path(__file__).resolve().parents[2] / "lab/.state/bin"
-TIMEOUT_SECONDS = 60
+# Longer than the 60 seconds that a backup job waits for a failover.
+TIMEOUT_SECONDS = 180
 
 
 def find_program(name):

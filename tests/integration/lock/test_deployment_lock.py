@@ -59,4 +59,4 @@ def test_killed_run_does_not_block_the_next(start, tmp_path):
     faults.kill_run(run)
     (tmp_path / "finish").touch()
     output = start("--limit", "h1").communicate(120)[0]
-    assert "ok=1" in output and messages_in(output) == [], output
+    assert "ok=2" in output and messages_in(output) == [], output
