@@ -13,7 +13,7 @@ changed:
     deployment (``PLAY_SERIAL_UNSUPPORTED``), are refused before any change.
   - "``site.yml`` ignores ``redis_backup_now``. Use ``redis_backup.yml``."
 removed:
-  - "``playbooks/health.yml``. The roles and playbooks end with the health check."
+  - "The playbook ``health.yml``. The roles and playbooks end with the health check."
   - All remaining filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``.
 fixed:
   - "``redis_remove.yml`` no longer fails on an undefined variable when it stops a Sentinel."

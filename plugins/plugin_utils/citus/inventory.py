@@ -280,7 +280,7 @@ def _risks(nodes):
     for folder in {node.authority for node in nodes}:
         unused = issued.unused(folder, [node.name for node in nodes], "citus")
         is_default, certificate = "citus_ca_dir" not in nodes[0].values, nodes[0].values.get("citus_ca_certificate")
-        risks = certificates.risks(folder, "citus_ca_dir", is_default, certificate)
+        risks = certificates.risks(folder, "citus_ca_dir", is_default, str(certificate or ""))
         yield from ((text, []) for text in [*risks, *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
         yield (

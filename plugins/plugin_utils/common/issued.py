@@ -34,7 +34,7 @@ def problems(folder, host, address, role, values, is_shown=False):
     `folder` is that of the CA, `address` where clients connect; `is_shown` says that other servers get to see it, too.
     `values` are the host's variables.
     """
-    given = {name: values.get(f"{role}_ca_{name}") or "" for name in ("passphrase", "certificate", "key")}
+    given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
     of_authority = [*certificates.problems(folder, f"{role}_ca_dir", **given)]
     yield from of_authority
     paths = [_path(folder, host, kind) for kind in ("crt", "key")]
