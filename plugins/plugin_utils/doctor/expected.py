@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import Wrong
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, tls
 
 CITUS_TLS_DIRECTORY = "/etc/ssl/cistern-citus"
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
@@ -15,18 +15,18 @@ SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
 
 def of_host(variables, topology):
     """Return the arguments of doctor_probe for a HostVariables. `topology` is {deployments, sentinels, cluster}."""
-    host, groups, parts, folders = variables.name, variables["groups"], {}, []
+    host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
         parts["redis"] = redis(variables, _by_tls(host, "nodes", topology))
-        folders += [parts["redis"]["folder"], "/var/log/redis"]
+        directories += [parts["redis"]["folder"], "/var/log/redis"]
     if host in topology["sentinels"]:
         parts["sentinel"] = sentinel(variables, _by_tls(host, "sentinels", topology))
     if host in groups["app"]:
         parts["app"] = application(host, variables.inventory, topology)
     if host in groups["citus"]:
         parts["citus"] = citus(variables)
-        folders.append(parts["citus"]["data_dir"])
-    return {**parts, "folders": list(dict.fromkeys(folders or ["/"]))}
+        directories.append(parts["citus"]["data_dir"])
+    return {**parts, "folders": list(dict.fromkeys(directories or ["/"]))}
 
 
 def _by_tls(host, part, topology):
@@ -35,32 +35,26 @@ def _by_tls(host, part, topology):
     return any(tls.links(each["tls"]) for each in of_host)
 
 
-def _name_instance(instance):
-    """Return (name, unit, configuration file) for a value of redis_instance."""
-    name = f"redis-{instance}" if instance else "redis"
-    return name, f"redis-server@{instance}.service" if instance else "redis-server.service", f"/etc/redis/{name}.conf"
-
-
 def redis(variables, by_tls):
-    name, unit, conf = _name_instance(variables["redis_instance"])
-    folder = f"{trust.FOLDER}/{variables['redis_deployment']}"
+    name = instance.service_name(variables["redis_instance"])
+    directory = f"{trust.FOLDER}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
     return {
-        "unit": unit,
-        "conf": conf,
+        "unit": instance.unit_name(variables["redis_instance"]),
+        "conf": f"/etc/redis/{name}.conf",
         "log": variables["redis_log_file"],
         "folder": variables["redis_data_dir"],
         "addresses": addresses(variables["redis_bind"]),
         "port": int(variables["redis_tls_port" if by_tls else "redis_port"]),
-        "certificates": [f"{folder}/{name}.crt", f"{folder}/{trust.AUTHORITIES}"] if has_tls else [],
+        "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.AUTHORITIES}"] if has_tls else [],
         "password": variables["redis_password"],
     }
 
 
 def sentinel(variables, by_tls):
     return {
-        "unit": "redis-sentinel.service",
-        "conf": "/etc/redis/sentinel.conf",
+        "unit": instance.SENTINEL_UNIT,
+        "conf": instance.SENTINEL_CONF,
         "log": variables["redis_sentinel_log_file"],
         "addresses": addresses(variables["redis_sentinel_bind"]),
         "port": int(variables["redis_sentinel_tls_port" if by_tls else "redis_sentinel_port"]),

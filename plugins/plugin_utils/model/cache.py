@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, managed_file, program_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import service_name, unit_name
 
 PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
 UNIT_DIRECTORY = "/etc/systemd/system"
@@ -39,7 +40,7 @@ class Cache(Model):
 
     @property
     def name(self):
-        return f"redis-{self.instance['name']}" if self.instance.get("name") else "redis"
+        return service_name(self.instance.get("name"))
 
     @functools.cached_property
     def families(self):
@@ -228,7 +229,7 @@ class Services(Cache):
         uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
         own.update(
             deployment=self.deployment,
-            server_unit=f"redis-server{'@' if self.instance['name'] else ''}{self.instance['name']}.service",
+            server_unit=unit_name(self.instance["name"]),
             client_key=certificates.client(self.deployment)["key"] if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"
