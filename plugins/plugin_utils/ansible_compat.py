@@ -15,10 +15,10 @@ if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VER
     )
 
 from ansible._internal._datatag._tags import Origin  # noqa: E402 - missing in unsupported versions
-from ansible._internal._task import TaskContext  # noqa: E402
-from ansible._internal._templating._engine import TemplateMode  # noqa: E402
-from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402
-from ansible.template import trust_as_template  # noqa: E402
+from ansible._internal._task import TaskContext  # noqa: E402 - see above
+from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - see above
+from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
+from ansible.template import trust_as_template  # noqa: E402 - see above
 
 __all__ = ["TaskVariableSource", "origin", "position", "preload_jinja_plugins", "trust_as_template"]
 

@@ -19,17 +19,17 @@ class Firewall(Model):
         super().__init__(variables)
         self.machines = self.require_result("__firewall_check")["machines"]
         # One entry per protected port of the machine.
-        self.doors = self.machines.get(self.host, {}).get("doors", [])
+        self.ports = self.machines.get(self.host, {}).get("doors", [])
 
     def state(self):
         """Return the values for the conditions of tasks. Reads no variables of other hosts."""
         programs = opt_in.find_programs(self.inventory, self.host, OBSERVATIONS)
         is_undecided = any(self.variables.get_opt_in(name) is None for name in opt_in.FEATURES)
-        has_work = bool(self.doors) or programs is None or UNIT_FILE in programs
+        has_work = bool(self.ports) or programs is None or UNIT_FILE in programs
         return {
             "is_needed": self.host in self.machines and has_work,
             "needs_inspection": programs is None and is_undecided,
-            "has_rules": bool(self.doors),
+            "has_rules": bool(self.ports),
             "program": PROGRAM,
         }
 
@@ -43,7 +43,7 @@ class Firewall(Model):
         Each such host stores its ticket in the fact __firewall_ticket. The check's `is_owner` cannot decide this,
         because that host may be in the play without including the role.
         """
-        ticket = hashlib.sha256(json.dumps([self.inventory.machine(self.host), self.doors]).encode()).hexdigest()
+        ticket = hashlib.sha256(json.dumps([self.inventory.machine(self.host), self.ports]).encode()).hexdigest()
         holders = (name for name in self.machines if self.get_result("__firewall_ticket", name) == ticket)
         return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
 
@@ -55,15 +55,15 @@ class Firewall(Model):
             "files": [],
             "reloads": [RULES, PROGRAM, UNIT_FILE],
             "intact": ["python3", PROGRAM, "intact"],
-            "absent": not self.doors,
+            "absent": not self.ports,
         }
-        if not self.doors:
+        if not self.ports:
             files = [managed_file(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
             return {"files": files, "units": [unit], "checks": [], "packages": [], "waits": True}
         files = [
             *(managed_file(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
             *(managed_file(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
-            managed_file(RULES, template=f"{RULES[1:]}.j2", vars={"doors": self.doors}),
+            managed_file(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
         command = ["python3", "{root}" + PROGRAM, "check", self["firewall_strangers"], "{root}" + RULES]

@@ -345,5 +345,5 @@ def _format_backup(snapshot):
     if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
         more += f", its shards up to {snapshot['spread'] / 60:.0f} minutes apart"
     if snapshot.get("lacks"):
-        more += f", not whole: without {slots.shown(snapshot['lacks'])}"
+        more += f", incomplete: without {slots.shown(snapshot['lacks'])}"
     return f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{more}"

@@ -15,7 +15,7 @@ __app_example_libraries: |
   [ ! -e venv/complete/os.py ] || exit 0
   runuser --user {{ app_env_owner }} -- test -r {{ __app_example_release }}/requirements.lock || {
     echo '[APP_RELEASE_UNREADABLE] {{ app_env_owner }} cannot read {{ __app_example_release }}:' \
-      'let others pass the folders above it (chmod o+x {{ __app_example_dir }}).' >&2
+      'make its parent directories searchable (chmod o+x {{ __app_example_dir }}).' >&2
     exit 1
   }
   "$(readlink -f "$(command -v python3)")" -m venv --clear venv

@@ -62,6 +62,7 @@
         password: "{{ citus_password }}"
       register: __citus_role_before
       when: __citus_restore_status.has_previous_data
+      # The server may be down, which is a common reason for a restore.
       failed_when: false
       tags: [citus, citus_restore]
 

@@ -10,8 +10,8 @@
         that: __citus_rotation_plan.stale_applications == []
         fail_msg: >-
           [CITUS_ROTATION_APP_NOT_UPDATED]
-          {{ __citus_rotation_plan.stale_applications | join(', ') }}: may have the old password, so the nodes go on accepting it.
-          Run the same command again when all of them can be reached, or take out of the group app what is gone.
+          {{ __citus_rotation_plan.stale_applications | join(', ') }}: may have the old password, so the nodes still accept it.
+          Rerun when these hosts are reachable, or remove them from the group app.
         quiet: true
       run_once: true
       tags: [always]
@@ -44,7 +44,7 @@
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_OLD_CONNECTIONS]
-          {{ inventory_hostname }}: {{ __citus_rotation.left | length }} connections were made with the old password, and go on until they end;
-          their clients are refused then, unless they have the new one: {{ __citus_rotation.left[:5] | join(', ') }}
+          {{ inventory_hostname }}: {{ __citus_rotation.left | length }} connections were made with the old password and stay open.
+          These clients need the new password to reconnect: {{ __citus_rotation.left[:5] | join(', ') }}
       when: __citus_rotation.left | default([]) != []
       tags: [citus, citus_rotate]

@@ -1,23 +1,23 @@
 ---
-# The verb of playbooks/redis_audit.yml.
+# The entry point of playbooks/redis_audit.yml.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
 
-- name: Look at users, refusals and commands
+- name: Read the users, the ACL log and the command statistics
   cistern.core.redis_audit:
     addresses: "{{ redis_bind }}"
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     rules: "{{ lookup('cistern.core.spec', 'redis.application_rules') }}"
   register: __redis_audited
-  # one that does not answer is named as silent
+  # The report lists unresponsive instances.
   ignore_errors: true
   ignore_unreachable: true
   tags: [redis, redis_audit]
 
-- name: Report
+- name: Print the audit report
   cistern.core.redis_audit_report:
     deployments: "{{ __redis_check.deployments }}"
     audited: __redis_audited

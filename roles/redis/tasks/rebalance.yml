@@ -1,5 +1,5 @@
 ---
-# The verb of playbooks/redis_rebalance.yml: one host of the cluster reaches all of them, and says every ten seconds how far it is.
+# The entry point of playbooks/redis_rebalance.yml. One member moves the slots and reports progress every ten seconds.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
@@ -12,7 +12,7 @@
     __redis_lock_targets: ["{{ redis_rebalance }}"]
   when: not redis_rebalance_stop | default(false) | bool
 
-- name: Even out what the primaries hold
+- name: Rebalance the slots
   cistern.core.redis_cluster:
     cluster: "{{ __redis_server.deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"

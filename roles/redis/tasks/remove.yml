@@ -1,7 +1,7 @@
 ---
-# The verb of playbooks/redis_remove.yml: an instance, or a whole deployment, leaves; the Sentinels that stay forget it.
+# The entry point of playbooks/redis_remove.yml: removes an instance or a deployment, and updates the remaining members.
 
-- name: Validate the inventory without what leaves
+- name: Validate the deployment without the removed members
   ansible.builtin.import_tasks: validate.yml
   vars: {__redis_validate_target: redis_remove}
   tags: [always]
@@ -22,17 +22,17 @@
   any_errors_fatal: true
   tags: [redis, redis_remove]
 
-- name: Empty the nodes that leave a cluster
+- name: Move the slots off the removed cluster nodes
   cistern.core.redis_cluster:
     cluster: "{{ __redis_server.deployment }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_removal.changes_cluster
-  # what is not empty must not stop
+  # A node that still has slots must not be stopped.
   any_errors_fatal: true
   tags: [redis, redis_remove]
 
-- name: Stop the instance; one that cannot be reached any more is gone already
+- name: Stop the instance if its host is reachable
   cistern.core.redis_remove:
     unit: "{{ __redis_removal.instance.unit }}"
     conf: "{{ __redis_removal.instance.conf }}"
@@ -48,18 +48,18 @@
   ignore_unreachable: true
   tags: [redis, redis_remove]
 
-# where one refuses to stop, as a primary does, the others go on to know it, and its backups are taken
-- name: Let the others go on without it
+# If an instance refuses to stop, as a primary does, it remains a member and keeps its backup jobs.
+- name: Update the remaining members
   when: not __redis_removal.has_failed
   tags: [redis, redis_remove]
   block:
-    - name: Take the programs of its backups away; the backups stay
+    - name: Remove the backup jobs and keep the backups
       cistern.core.systemd_units:
         service: "{{ __redis_removal.backup }}"
       when: __redis_removal.backup != {}
       ignore_unreachable: true
 
-    - name: Let the nodes that stay forget them
+    - name: Remove the nodes from the cluster
       cistern.core.redis_cluster:
         cluster: "{{ __redis_server.deployment }}"
         confirm: "{{ cistern_confirm | default([]) }}"
@@ -72,7 +72,7 @@
       when: __redis_removal.start_guard_files != []
       ignore_unreachable: true
 
-    - name: Stop a Sentinel that nobody needs any more
+    - name: Stop the Sentinels that monitor no deployment
       cistern.core.redis_remove:
         unit: "{{ __redis_removal.sentinel.unit }}"
         conf: "{{ __redis_removal.sentinel.conf }}"
@@ -81,13 +81,13 @@
       when: inventory_hostname in __redis_check.leaving.sentinels
       ignore_unreachable: true
 
-    - name: Configure the Sentinels that stay
+    - name: Configure the remaining Sentinels
       cistern.core.redis_sentinel:
         phase: change
         sentinel: "{{ __redis_sentinel }}"
       when: inventory_hostname in __redis_check.sentinels
 
-    - name: Make the Sentinels forget what left, one after the other
+    - name: Reset one Sentinel at a time
       ansible.builtin.include_tasks: sentinel_phase.yml
       loop: "{{ ['forget'] | product(__redis_check.sentinels) | list }}"
       loop_control:

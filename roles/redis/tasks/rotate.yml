@@ -1,13 +1,13 @@
 ---
-# The verb of playbooks/redis_rotate.yml, its first part: each server takes both passwords, and uses the new one itself. So does each one
-# whose passwords differ from the inventory, since the run ends with redis.yml.
+# The first part of playbooks/redis_rotate.yml: each server accepts both passwords and uses the new one. This covers every server
+# whose passwords differ from the inventory, because the playbook ends with redis.yml.
 
-- name: Check the inventory, then the machines
+- name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml
   tags: [always]
 
-# playbooks/redis.yml gives it one, and would also refuse clients with an old password
-- name: Refuse while a Sentinel is due a certificate
+# playbooks/redis.yml would issue it, but would also remove the old passwords.
+- name: Refuse if a Sentinel needs a certificate
   ansible.builtin.assert:
     that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
     fail_msg: >-
@@ -24,7 +24,7 @@
   vars:
     __redis_lock_targets: "{{ [redis_rotate | default('')] + __redis_due.due.hosts }}"
 
-- name: Accept the new passwords of the instances beside the old ones
+- name: Add the new passwords to the instances
   cistern.core.redis_password:
     conf: "{{ __redis_server.conf }}"
     addresses: "{{ redis_bind }}"
@@ -37,8 +37,8 @@
   when: inventory_hostname in __redis_check.instances
   tags: [redis, redis_rotate]
 
-# after all of them accept it, so that a replica is refused by none
-- name: Let the instances use the new one towards each other
+# All instances accept the new password by now, so no replica is rejected.
+- name: Use the new password for replication
   cistern.core.redis_password:
     phase: use
     conf: "{{ __redis_server.conf }}"
@@ -50,7 +50,7 @@
   when: "'use' in __redis_rotated.phases | default([])"
   tags: [redis, redis_rotate]
 
-- name: Let the Sentinels accept both, and use that of the instances
+- name: Add the new passwords to the Sentinels
   cistern.core.redis_sentinel:
     phase: change
     sentinel: "{{ __redis_sentinel }}"
@@ -58,7 +58,7 @@
   when: inventory_hostname in __redis_check.sentinels and __redis_sentinel_rollout.differs
   tags: [redis, redis_rotate]
 
-- name: Refuse where the servers have these passwords alone
+- name: Refuse if no password has changed
   ansible.builtin.assert:
     that: __redis_rotation.has_changes
     fail_msg: >-
@@ -71,16 +71,16 @@
   run_once: true
   tags: [always]
 
-- name: Let the Sentinels use their own new password towards each other
+- name: Use the new password between the Sentinels
   cistern.core.redis_sentinel:
     phase: rotate
     sentinel: "{{ __redis_sentinel }}"
   when: "'rotate' in __redis_sentinel_rotated.phases | default([])"
   tags: [redis, redis_rotate]
 
-# before 6.2 a Sentinel knows one password, and reads it at its start: clients with the new one find this Sentinel, and those with the old
-# one the others, who are enough for a failover
-- name: Let one Sentinel take its new password where none takes two
+# Before 6.2, a Sentinel has one password and reads it at startup. Clients with the new password use the restarted Sentinel.
+# Clients with the old one use the others, which still have a quorum.
+- name: Restart one Sentinel with the new password on Redis 6.0
   cistern.core.redis_sentinel:
     phase: restart
     sentinel: "{{ __redis_sentinel }}"
@@ -89,7 +89,7 @@
     and __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 
-- name: Note when the applications get the new ones
+- name: Record the start of the grace period
   ansible.builtin.set_fact:
     __redis_rotation_began: "{{ now().timestamp() }}"
     __redis_rotation_has_clients: "{{ __redis_rotation.affects_clients }}"

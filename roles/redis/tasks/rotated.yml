@@ -1,13 +1,13 @@
 ---
-# The second part of playbooks/redis_rotate.yml: the old passwords are forgotten when the time is over or, where every application was restarted
-# and no time is written, when nobody is left who came before.
+# The second part of playbooks/redis_rotate.yml: waits until the grace period ends. If every application was restarted and
+# redis_rotate_seconds is unset, it waits only until the old connections have closed.
 
 - name: Keep the old passwords while an application may have one
   ansible.builtin.assert:
     that: __redis_rotation.unreached_applications == []
     fail_msg: >-
-      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation.unreached_applications | join(', ') }}: may have an old password, so the servers go on accepting these.
-      Run the same command again when all of them can be reached, or take out of the group app what is gone.
+      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation.unreached_applications | join(', ') }}: may have an old password, so the servers still accept the old passwords.
+      Rerun when these hosts are reachable, or remove them from the group app.
     quiet: true
   run_once: true
   when: __redis_rotation_has_clients
@@ -39,11 +39,11 @@
   when: __redis_rotation_has_clients
   tags: [redis, redis_rotate]
 
-- name: Report who is still connected
+- name: Report the remaining old connections
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_OLD_CONNECTIONS]
-      {{ inventory_hostname }}: {{ __redis_waited.left | length }} connections are older than the new password, and go on until they end;
-      their clients are refused then, unless they have it: {{ __redis_waited.left[:5] | join(', ') }}
+      {{ inventory_hostname }}: {{ __redis_waited.left | length }} connections predate the new password and stay open.
+      These clients need the new password to reconnect: {{ __redis_waited.left[:5] | join(', ') }}
   when: __redis_waited.left | default([]) != []
   tags: [redis, redis_rotate]
