@@ -180,9 +180,9 @@ def role_of(template):
 def test_template_is_used(path):
     role = role_of(path)
     sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
-    # The models compose most paths, so only the base name is searched for.
-    name = re.match(r"[\w-]+", path.name.removeprefix("cistern-redis-backup-"))[0]
-    assert any(name in source.read_text(encoding="utf-8") for source in sources)
+    # The models compose the directories, so only the file name is searched for.
+    name = re.compile(rf"""["/ ]{re.escape(path.stem)}(\.j2)?["\n]""")
+    assert any(name.search(source.read_text(encoding="utf-8")) for source in sources)
 
 
 def read_by(template, role):
@@ -209,11 +209,11 @@ def test_template_fragment_is_used(path):
 def test_template_says_on_top_what_changes_it(path):
     text, variables = path.read_text(encoding="utf-8"), set(OPTIONS[role_of(path)])
     used = read_by(path, role_of(path))[0]
-    header = re.match(r"(\{?#.*\n)*", text)[0]
+    header = re.match(r"(#.*\n)*", text)[0]
     assert "Cistern" in header
     told = {name for name in variables if re.search(rf"\b{name}\b", header)}
     assert told, "names no variable"
-    assert used & variables - {"family"} <= told  # a timer receives its own `family`
+    assert used & variables <= told
 
 
 # -- modules

@@ -19,6 +19,10 @@ PROGRAM_DIRECTORY = "/usr/local/lib/cistern"
 UNIT_DIRECTORY = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
+USER_FILES = {
+    "cistern-warm": "etc/sysusers.d/cistern-warm.conf",
+    "cistern-report": "etc/sysusers.d/cistern-report.conf",
+}
 PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
@@ -126,7 +130,7 @@ class Services(Cache):
             files += program_files(PROGRAM_DIRECTORY, "cache")
             sweep.append(f"{PROGRAM_DIRECTORY}/cache/*.py")
         # The instances of a machine share these files, so no instance removes them.
-        shared = [f"etc/sysusers.d/{user}.conf" for user in users]
+        shared = [USER_FILES[user] for user in users]
         shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []
         files += [managed_file(f"/{path}", template=f"{path}.j2") for path in shared]
         if not self.is_monitored:
@@ -144,7 +148,9 @@ class Services(Cache):
         options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
         options["timeout"] = self["cache_warm_seconds"]
         credentials = [
-            self._describe_job(f"{conf}.json", "cache-warm", "0600", self._build_warming_job() if families else None),
+            self._describe_job(
+                f"{conf}.json", "cache-warm.json", "0600", self._build_warming_job() if families else None
+            ),
             managed_file(
                 f"{conf}.database-password",
                 "0600",
@@ -163,7 +169,9 @@ class Services(Cache):
             self._describe_unit(watcher, "cistern-cache-watch.service", is_watched, **options),
         ]
         timers = [
-            self._describe_unit(f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family=name, every=every)
+            self._describe_unit(
+                f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family_name=name, every=every
+            )
             for name, family in families.items()
             if (every := family["warm"].get("every"))
         ]
@@ -197,7 +205,7 @@ class Services(Cache):
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
         wanted, every = self.is_monitored, self["cache_metrics_every"]
         files = [
-            self._describe_job(conf, "cache-metrics", "0644", self._build_metrics_job() if wanted else None),
+            self._describe_job(conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None),
             self._describe_unit(
                 f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
             ),
@@ -223,7 +231,7 @@ class Services(Cache):
         return f"{METRICS_DIRECTORY}/cistern-cache-{self.name}.prom"
 
     def _describe_job(self, path, template, mode, job):
-        return managed_file(path, mode, template=f"etc/cistern/{template}.json.j2", vars={"job": job}, absent=not job)
+        return managed_file(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
 
     def _describe_unit(self, name, template, is_wanted, **own):
         uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")

@@ -161,7 +161,7 @@ class Monitoring(Model):
             _template("/etc/tmpfiles.d/cistern-report.conf"),
             managed_file(LIBRARY, "0755"),
             _static(f"{LIBRARY}/certificates", "0755"),
-            _template(f"{CERTIFICATES}.service", values),
+            _template(f"{UNITS}/cistern-certificates.service", values),
             _template(f"{CERTIFICATES}.timer", values),
         ]
         # Restarting the timer reports new advisories immediately.

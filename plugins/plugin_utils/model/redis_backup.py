@@ -137,10 +137,9 @@ class Backup(RedisInstance):
                 "tmpfiles.d/cistern-redis-backup.conf",
                 absent=absent or not self.is_local,
             ),
-            *(
-                template(f"{units}{suffix}", f"systemd/system/cistern-redis-backup{suffix}")
-                for suffix in ("@.service", "-repository.service", "-clean.service")
-            ),
+            template(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
+            template(f"{units}-repository.service", "systemd/system/cistern-redis-backup-repository.service"),
+            template(f"{units}-clean.service", "systemd/system/cistern-redis-backup-clean.service"),
             *timers,
         ]
         # The instances of a machine share these files, so they are never removed.

@@ -461,8 +461,8 @@ class RedisInstance(RedisHost):
         return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
 
     def _drop_in(self, name, **options):
-        path = f"/etc/systemd/system/{self.unit}.d/{name}.conf"
-        return managed_file(path, template=f"{DROP_IN_TEMPLATES}/{name}.conf.j2", **options)
+        path = f"/etc/systemd/system/{self.unit}.d/{name}"
+        return managed_file(path, template=f"{DROP_IN_TEMPLATES}/{name}.j2", **options)
 
     @property
     def start_guard_file(self):
@@ -479,13 +479,13 @@ class RedisInstance(RedisHost):
         A change to a `unit` file requires a restart. A `manager` file takes effect at the next start or failure.
         """
         return [
-            self._drop_in("cistern", unit=True, vars={"max_clients": max_clients}),
-            self._drop_in("cistern-restart", manager=True, vars={"seconds": restart_seconds}),
-            self._drop_in("cistern-sandbox", manager=True),
+            self._drop_in("cistern.conf", unit=True, vars={"max_clients": max_clients}),
+            self._drop_in("cistern-restart.conf", manager=True, vars={"seconds": restart_seconds}),
+            self._drop_in("cistern-sandbox.conf", manager=True),
             # In a container, systemd may be unable to lower the score, and the unit would not start.
-            self._drop_in("cistern-oom", unit=True, unless_container=True),
+            self._drop_in("cistern-oom.conf", unit=True, unless_container=True),
             self.start_guard_file,
-            self._drop_in("cistern-start-guard", manager=True, absent=not self.mode.linked),
+            self._drop_in("cistern-start-guard.conf", manager=True, absent=not self.mode.linked),
             managed_file(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",

@@ -94,7 +94,8 @@ def test_limited_run_is_idempotent_and_resolves_its_peers(project):
 
 
 def test_default_callback_shows_a_pending_restart_in_check_mode(project):
-    output = project.run([build_sentinel_play(databases=4)], "--check")
+    output = project.run([build_sentinel_play(databases=4)], "--check", "--diff", "-vvv")
+    assert "+databases 4" in output  # Project.call() has checked that the output contains no password.
     assert re.search(r"^  h1: .*databases", output, re.MULTILINE)
     assert connect(ADDRESSES[0]).config_get("databases") == {"databases": "16"}
 
