@@ -16,6 +16,7 @@ removed:
   - "The playbook ``health.yml``. The roles and playbooks end with the health check."
   - All remaining filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``.
 fixed:
+  - The ``citus`` role works without pipelining in ``ansible.cfg`` on hosts that lack the ``acl`` package.
   - "``redis_remove.yml`` no longer fails on an undefined variable when it stops a Sentinel."
   - Play variables, role variables and role parameters follow Ansible's precedence and are validated, also with ``--limit``.
   - The roles work on the implicit localhost, and the playbooks gather facts if variables use them.

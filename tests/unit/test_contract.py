@@ -301,6 +301,20 @@ def flat(options):
 # -- playbooks and scenarios
 
 
+def find_mappings(data):
+    for each in data.values() if isinstance(data, dict) else data if isinstance(data, list) else ():
+        yield from find_mappings(each)
+    if isinstance(data, dict):
+        yield data
+
+
+def test_tasks_that_become_an_unprivileged_user_enable_pipelining():
+    """With the default ansible.cfg, they would fail on a host without the acl package."""
+    tasks = [each for path in ROOT.glob("roles/*/tasks/*.yml") for each in find_mappings(load(path))]
+    unprivileged = [task for task in tasks if "become_user" in task]
+    assert unprivileged and all(task.get("vars", {}).get("ansible_pipelining") for task in unprivileged)
+
+
 def header_of(path):
     return "\n".join(re.findall(r"^#.*", path.read_text(encoding="utf-8").split("\n- ")[0], re.MULTILINE))
 

@@ -23,5 +23,7 @@
     apply:
       tags: [citus, citus_configure]
       become_user: postgres
+      # Without pipelining, becoming an unprivileged user requires the acl package.
+      vars: {ansible_pipelining: true}
       environment: "{{ __citus_local_session }}"
   when: __citus_changes.needs_database and not ansible_check_mode

@@ -60,6 +60,8 @@
         login_port: "{{ citus_port }}"
       become: true
       become_user: postgres
+      # Without pipelining, becoming an unprivileged user requires the acl package.
+      vars: {ansible_pipelining: true}
       environment:
         # The module calls functions without a schema, and the application could define its own.
         PGOPTIONS: -c citus.enable_ddl_propagation=off -c search_path=pg_catalog
@@ -89,6 +91,8 @@
             login_port: "{{ citus_port }}"
           become: true
           become_user: postgres
+          # Without pipelining, becoming an unprivileged user requires the acl package.
+          vars: {ansible_pipelining: true}
           register: __citus_versions
           changed_when: false
 
