@@ -22,9 +22,14 @@ def _find_observation(inventory, host, register, part):
     return next((result for result in results if part in result), {})
 
 
-def _format_health(problems, scopes):
+def _format_health(inventory, problems, scopes, observations):
     count = sum(any(f"] {scope}: " in text for scope in scopes) for text in problems)
-    return f"{count} warning{'s' if count > 1 else ''}" if count else "healthy"
+    states = [f"{count} warning{'s' if count > 1 else ''}"] if count else []
+    if inventory.source.current["ansible_check_mode"] and any(
+        any(each.get("due", {}).values()) for each in observations
+    ):
+        states.append("changes pending")
+    return ", ".join(states) or "healthy"
 
 
 def _format_version(facts, package):
@@ -34,9 +39,8 @@ def _format_version(facts, package):
 
 def _describe_redis(inventory, deployment, problems):
     mode, hosts = modes.of_deployment(deployment), [node["host"] for node in deployment["nodes"]]
-    members = {}
-    for host in hosts:
-        result = _find_observation(inventory, host, "__redis_observed", "instance")
+    members, results = {}, [_find_observation(inventory, host, "__redis_observed", "instance") for host in hosts]
+    for host, result in zip(hosts, results):
         if version := _format_version(result.get("facts", {}), "redis-server"):
             members[host] = {"role": result["instance"].get("role") if mode.linked else "primary", "version": version}
     # The final health check has seen the deployment after the changes.
@@ -57,7 +61,7 @@ def _describe_redis(inventory, deployment, problems):
         "Version": ", ".join(sorted({each["version"] for each in members.values() if each["version"]})),
         "Connect": _format_redis_cli(inventory, deployment, [*roles["primary"], *hosts][0]),
     }
-    health = _format_health(problems, [f"deployment {deployment['name']}", *hosts])
+    health = _format_health(inventory, problems, [f"deployment {deployment['name']}", *hosts], results)
     return _format(f"Redis deployment {deployment['name']} ({mode.name}): {health}", fields)
 
 
@@ -91,7 +95,7 @@ def _describe_citus(inventory, cluster, problems):
         "Version": ", ".join(sorted(filter(None, versions))),
         "Connect": "psql -h {address} -p {port} -U {role} {database}".format(**cluster, **coordinator),
     }
-    health = _format_health(problems, ["Citus", *(node["host"] for node in nodes)])
+    health = _format_health(inventory, problems, ["Citus", *(node["host"] for node in nodes)], results)
     return _format(f"Citus database {cluster['database']}: {health}", fields)
 
 

@@ -197,3 +197,11 @@ def test_ca_variables_replace_the_directory():
     model = RedisInstance(resolve_checked({"a": ca}))
     assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"
     assert "SECRET" not in str(model.describe_instance())
+
+
+@pytest.mark.parametrize(("differs", "status"), [(True, "changes pending"), (False, "healthy")])
+def test_summary_does_not_report_health_for_changes_that_check_mode_has_not_made(differs, status):
+    facts = {"packages": {"redis-server": {"version": "5:7.0.15-1"}}}
+    registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "due": {"instance": differs}}}}
+    inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory
+    assert summary.describe(inventory, [])[0].endswith(status)
