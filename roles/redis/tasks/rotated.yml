@@ -6,7 +6,8 @@
   ansible.builtin.assert:
     that: __redis_rotation.unreached_applications == []
     fail_msg: >-
-      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation.unreached_applications | join(', ') }}: may have an old password, so the servers still accept the old passwords.
+      [REDIS_ROTATION_APP_UNREACHED] {{ __redis_rotation.unreached_applications | join(', ') }}: may have an old password,
+      so the servers still accept the old passwords.
       Rerun when these hosts are reachable, or remove them from the group app.
     quiet: true
   run_once: true
