@@ -6,4 +6,4 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering impo
 
 class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
-        return super().execute({"files": rendered(self, task_vars, args["files"])}, task_vars)
+        return super().execute({**args, "files": rendered(self, task_vars, args["files"])}, task_vars)

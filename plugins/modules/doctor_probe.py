@@ -1,6 +1,7 @@
 #!/usr/bin/python
 """Gather what there is to know of a host, for the doctor: one run, reads only, with tight limits of time."""
 
+import locale
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -145,6 +146,7 @@ def observe(params):
 def main():
     os.umask(0o022)  # the session's may keep services from what is made for them
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+    locale.setlocale(locale.LC_MESSAGES, "C")  # libpq errors are classified by their English text.
     module.exit_json(changed=False, evidence=observe(module.params))
 
 

@@ -4,7 +4,7 @@
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import files, folders
+from ansible_collections.cistern.core.plugins.module_utils.host import files, folders, libraries
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -14,6 +14,8 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment: [cistern.core.file.any]
+options:
+  libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
 EXAMPLES = r"""
 - name: Write two files
@@ -23,10 +25,12 @@ EXAMPLES = r"""
       - {template: etc/b.conf.j2, path: /etc/b.conf, owner: root, group: root, mode: '0600', secret: true}
 """
 RETURN = r"""
+missing_packages: {description: The packages of O(libraries) that APT should install., type: list, returned: success}
 written: {description: "Paths that were written or removed, or would be in check mode.", type: list, returned: always}
 """
 
 SPEC = {
+    "libraries": {"type": "dict", "default": {}},
     "files": {
         "type": "list",
         "elements": "dict",
@@ -40,7 +44,7 @@ SPEC = {
             "group": {"type": "str", "required": True},
             "mode": {"type": "str", "required": True},
         },
-    }
+    },
 }
 
 
@@ -69,6 +73,7 @@ def main():
         module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")
     module.exit_json(
         changed=bool(changed),
+        missing_packages=libraries.find_installable(module.params["libraries"]),
         written=[file["path"] for file in changed],
         diff=[files.diff(file, have[file["path"]]) for file in changed if file["path"] not in secret],
     )

@@ -1,9 +1,13 @@
 """How programs of backups tell their figures, as the textfile collector of the node exporter reads them."""
 
+import contextlib
 import os
 import re
 import subprocess
+import sys
 from datetime import datetime
+
+from ..host import textfile
 
 CALENDAR = "/usr/bin/systemd-analyze"
 # Some that have times of a day on days of a week leave out a weekend.
@@ -12,12 +16,20 @@ MOMENTS = 1000
 
 def exposition(prefix, metrics, deployment, values):
     """Return the text of a file: `metrics` are {name: what it is}, one whose value is None is left out. Pure."""
-    lines = []
-    for name, value in values.items():
-        if value is not None:
-            lines += [f"# HELP {prefix}{name} {metrics[name]}", f"# TYPE {prefix}{name} gauge"]
-            lines.append(f'{prefix}{name}{{deployment="{deployment}"}} {value}')
-    return "\n".join(lines) + "\n"
+    return textfile.format_gauges(
+        (prefix + name, metrics[name], {"deployment": deployment}, value)
+        for name, value in values.items()
+        if value is not None
+    )
+
+
+@contextlib.contextmanager
+def log_write_errors(path):
+    """Log any error in the block and continue, so that a backup never fails because of its metrics."""
+    try:
+        yield
+    except Exception as error:
+        sys.stderr.write(f"[BACKUP_METRICS_NOT_WRITTEN] Cannot update {path}: {error}\n")
 
 
 def period(calendar):

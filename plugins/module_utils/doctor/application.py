@@ -22,11 +22,12 @@ def observe(want):
             text = file.read()
     except (OSError, UnicodeDecodeError) as error:
         return {"exists": False, "why": getattr(error, "strerror", None) or "it is not UTF-8"}
-    values, wrong = doctor_dotenv.read(text)
+    found = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
+    if not doctor_dotenv.is_available():
+        return {**found, "missing_package": "python3-dotenv"}
+    values, wrong = doctor_dotenv.parse(text)
     expected = {**want["values"], **want["secrets"]}
-    found = {
-        "exists": True,
-        "mode": f"{state.st_mode & 0o7777:04o}",
+    found |= {
         "wrong_lines": wrong,
         "missing": sorted(set(expected) - set(values)),
         "differs": sorted(

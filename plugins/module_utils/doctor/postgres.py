@@ -1,142 +1,92 @@
-"""A PostgreSQL server as an application reaches it: TLS, certificate, a login with SCRAM. Needs no library."""
+"""Test an application's DATABASE_URL: TCP connection, server certificate and login."""
 
-import base64
-import calendar
-import hashlib
-import hmac
-import os
+import contextlib
+import re
+import shutil
 import socket
 import ssl
-import struct
+import subprocess
 import time
-from urllib.parse import parse_qs, unquote, urlsplit
+from urllib.parse import urlsplit
 
 from ansible_collections.cistern.core.plugins.module_utils.doctor.resp import SECONDS, why
 
-SSL_REQUEST, PROTOCOL = struct.pack("!ii", 8, 80877103), 196608
+try:
+    import psycopg2
+except ImportError:
+    psycopg2 = None  # type: ignore[assignment]
 
-
-class Refused(Exception):
-    """The server answers with an error, in its own words."""
+# Connection errors have no SQLSTATE. These messages are from libpq's fe-secure-openssl.c and fe-secure-common.c.
+TLS_ERRORS = r"SSL error(?!: unexpected eof)|root certificate file|server certificate for|server's host name"
+INVALID_URL = "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL is not a valid PostgreSQL connection URI"
 
 
 def observe(url):
-    """Return {place, connects, tls, ends, login} of a DATABASE_URL, with why where one of them fails."""
-    parts = urlsplit(url)
-    options = {name: values[-1] for name, values in parse_qs(parts.query).items()}
+    """Return {endpoint, connects, ms, tls, login, ends}, with `why` after a failure. No password is included.
+
+    `ms` is the TCP connection time. `tls` is "verified" or "refused", `login` is "accepted" or "refused", and both are
+    empty if untested. `ends` is the expiry time of a verified certificate in seconds since the epoch, otherwise None.
+    `missing_package` names a package without which the test is incomplete.
+    """
     try:
-        endpoint = (parts.hostname or "", parts.port or 5432)
+        parts = urlsplit(url)
+        host, port = parts.hostname or "", parts.port or 5432
     except ValueError:
-        return {"endpoint": "", "connects": False, "why": "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL has no address"}
-    found = {"endpoint": f"{endpoint[0]} {endpoint[1]}", "connects": False, "tls": "", "ends": None, "login": ""}
+        return {"endpoint": "", "connects": False, "why": INVALID_URL}
+    result = {"endpoint": f"{host} {port}", "connects": False, "tls": "", "ends": None, "login": ""}
+    started = time.monotonic()
     try:
-        begun = time.monotonic()
-        with socket.create_connection(endpoint, timeout=SECONDS) as plain:
-            found.update(connects=True, ms=round((time.monotonic() - begun) * 1000, 2))
-            with _secured(plain, endpoint[0], options) as stream:
-                found.update(tls="verified", ends=_ends(stream, options))
-                _login(stream, parts)
-                found["login"] = "accepted"
-    except ssl.SSLError as error:
-        found.update(tls="refused", why=getattr(error, "verify_message", "") or str(error))
-    except Refused as error:
-        found.update(login="refused", why=str(error))
-    except (OSError, ValueError, struct.error) as error:
-        found["why"] = why(error)
-    return found
+        socket.create_connection((host, port), timeout=SECONDS).close()
+    except (OSError, ValueError) as error:
+        return {**result, "why": why(error)}
+    result.update(connects=True, ms=round((time.monotonic() - started) * 1000, 2))
+    if psycopg2 is None:
+        return {**result, "missing_package": "python3-psycopg2"}
+    options = _parse_url(url, host)
+    if not options:
+        return {**result, "login": "refused", "why": INVALID_URL}
+    result.update(_log_in(options))
+    if result["tls"] == "verified" and options.get("sslmode", "").startswith("verify"):
+        if not shutil.which("openssl"):
+            return {**result, "missing_package": "openssl"}
+        result["ends"] = _fetch_certificate_expiry(host, port)
+    return result
 
 
-def _secured(plain, host, options):
-    """Return the connection under TLS, its server verified as the URL asks for."""
-    plain.sendall(SSL_REQUEST)
-    if plain.recv(1) != b"S":
-        raise Refused("[DOCTOR_DATABASE_NO_TLS] the server takes no TLS")
-    mode = options.get("sslmode", "prefer")
-    # as libpq: Python's default would trust the CAs of the machine too, and from 3.13 on refuse some others
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    if mode.startswith("verify"):
-        context.load_verify_locations(options.get("sslrootcert", ""))
-    context.check_hostname = mode == "verify-full"
-    if not mode.startswith("verify"):
-        context.verify_mode = ssl.CERT_NONE
-    return context.wrap_socket(plain, server_hostname=host)
+def _parse_url(url, host):
+    """Return libpq's connection options, or None. Its error messages are discarded because they can quote passwords."""
+    try:
+        # SQLAlchemy adds the driver to the scheme.
+        options = psycopg2.extensions.parse_dsn(re.sub(r"^(\w+)\+\w+:", r"\1:", url))
+    except (psycopg2.Error, ValueError):
+        return None
+    # libpq reads the part of a password after an unencoded @ as the host name.
+    return options if options.get("host", "").lower() == host else None
 
 
-def _ends(stream, options):
-    """Return when the server's certificate ends, in seconds since the epoch; unverified ones are not told by ssl."""
-    certificate = stream.getpeercert() if options.get("sslmode", "").startswith("verify") else None
-    return calendar.timegm(time.strptime(certificate["notAfter"], "%b %d %H:%M:%S %Y GMT")) if certificate else None
+def _log_in(options):
+    try:
+        psycopg2.connect(**{**options, "connect_timeout": SECONDS, "application_name": "cistern doctor"}).close()
+    except psycopg2.Error as error:
+        message = " ".join(str(error).split())
+        if re.search(TLS_ERRORS, message):
+            return {"tls": "refused", "why": message}
+        if "does not support SSL" in message:
+            return {"login": "refused", "why": "[DOCTOR_DATABASE_NO_TLS] the server does not support TLS"}
+        return {"tls": "" if "timeout expired" in message else "verified", "login": "refused", "why": message}
+    return {"tls": "verified", "login": "accepted"}
 
 
-def _login(stream, parts):
-    user, password = unquote(parts.username or ""), unquote(parts.password or "")
-    words = ["user", user, "database", unquote(parts.path.lstrip("/")) or user, "application_name", "cistern doctor"]
-    body = struct.pack("!i", PROTOCOL) + b"".join(word.encode() + b"\0" for word in words) + b"\0"
-    stream.sendall(struct.pack("!i", len(body) + 4) + body)
-    exchange = _Scram(password)
-    while True:
-        kind, body = _message(stream)
-        code = struct.unpack("!i", body[:4])[0] if kind == b"R" else None
-        if kind == b"E":
-            raise Refused(_error(body))
-        if kind == b"Z":
-            stream.sendall(b"X" + struct.pack("!i", 4))
-            return
-        if code == 10:
-            first = exchange.first()
-            _send(stream, b"SCRAM-SHA-256\0" + struct.pack("!i", len(first)) + first)
-        elif code == 11:
-            _send(stream, exchange.final(body[4:].decode()))
-        elif code not in (None, 0, 12):
-            raise Refused(
-                "[DOCTOR_DATABASE_AUTH_UNSUPPORTED] the server asks for another way to log in than SCRAM-SHA-256"
-            )
+def _fetch_certificate_expiry(host, port):
+    """Return the expiry time of the server's certificate, or None. psycopg2 does not expose the certificate."""
 
+    def run_openssl(*arguments, stdin=b""):
+        command = ["openssl", *arguments]
+        return subprocess.run(command, input=stdin, capture_output=True, timeout=SECONDS, check=False).stdout
 
-def _message(stream):
-    head = _exactly(stream, 5)
-    return head[:1], _exactly(stream, struct.unpack("!i", head[1:])[0] - 4)
-
-
-def _exactly(stream, size):
-    data = b""
-    while len(data) < size:
-        more = stream.recv(size - len(data))
-        if not more:
-            raise ConnectionError("the server closed the connection")
-        data += more
-    return data
-
-
-def _send(stream, body):
-    stream.sendall(b"p" + struct.pack("!i", len(body) + 4) + body)
-
-
-def _error(body):
-    """Return the message of an error; the server never tells a password."""
-    parts = {part[:1]: part[1:] for part in body.decode(errors="replace").split("\0") if part}
-    return parts.get("M", "the server refuses")
-
-
-class _Scram:
-    """The client's part of SCRAM-SHA-256 (RFC 7677), without channel binding."""
-
-    def __init__(self, password):
-        self._password = password.encode()
-        self._bare = "n=,r=" + base64.b64encode(os.urandom(18)).decode()
-
-    def first(self):
-        return b"n,," + self._bare.encode()
-
-    def final(self, challenge):
-        challenge_parts = dict(part.split("=", 1) for part in challenge.split(","))
-        if not challenge_parts["r"].startswith(self._bare.split("r=", 1)[1]):
-            raise Refused("[DOCTOR_DATABASE_NONCE_MISMATCH] the server answers another login")
-        salted = hashlib.pbkdf2_hmac(
-            "sha256", self._password, base64.b64decode(challenge_parts["s"]), int(challenge_parts["i"])
-        )
-        key = hmac.digest(salted, b"Client Key", "sha256")
-        bare = f"c=biws,r={challenge_parts['r']}"
-        signed = hmac.digest(hashlib.sha256(key).digest(), f"{self._bare},{challenge},{bare}".encode(), "sha256")
-        proof = bytes(one ^ other for one, other in zip(key, signed))
-        return f"{bare},p={base64.b64encode(proof).decode()}".encode()
+    address = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+    with contextlib.suppress(subprocess.TimeoutExpired, ValueError):
+        certificate = run_openssl("s_client", "-starttls", "postgres", "-connect", address)
+        output = run_openssl("x509", "-noout", "-enddate", stdin=certificate).decode()
+        return ssl.cert_time_to_seconds(output.strip().partition("=")[2])
+    return None

@@ -26,3 +26,10 @@ def _is_of_the_system():
     """Whether this is the Python that apt's packages are for. One of another version cannot load what is compiled."""
     own = f"python{sys.version_info[0]}.{sys.version_info[1]}"
     return PACKAGED in sys.path and os.path.basename(os.path.realpath(SYSTEM)) == own
+
+
+def find_installable(packages):
+    """Return the APT packages, of {import name: package}, that this interpreter lacks and could import."""
+    if not _is_of_the_system():
+        return []
+    return [package for name, package in packages.items() if importlib.util.find_spec(name) is None]

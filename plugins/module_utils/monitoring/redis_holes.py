@@ -11,7 +11,7 @@ import re
 import sys
 import time
 
-from ..host import atomic, changelog, packages
+from ..host import atomic, changelog, packages, textfile
 from ..redis import holes
 
 METRIC = "cistern_redis_hole"
@@ -33,21 +33,17 @@ def main():
 
 def metrics(known, found):
     """Return a line for each of the advisories that are `known`, {date, advisories}: 1 where its hole is there."""
-    lines = [
-        f"# HELP {METRIC} Whether the Redis of this machine, as installed or as it runs, has a hole "
-        f"that was known on {known['date']}.",
-        f"# TYPE {METRIC} gauge",
-    ]
-    for each in known["advisories"]:
-        labels = ",".join(f"{name}={json.dumps(each[name], ensure_ascii=False)}" for name in ("id", "needs", "what"))
-        lines.append(f"{METRIC}{{{labels}}} {int(each['id'] in found)}")
-    return "\n".join([*lines, ""])
+    description = f"Whether the installed or running Redis has this vulnerability. Advisories as of {known['date']}."
+    return textfile.format_gauges(
+        (METRIC, description, {name: each[name] for name in ("id", "needs", "what")}, each["id"] in found)
+        for each in known["advisories"]
+    )
 
 
 def reported(path):
     """Return the holes that were reported last."""
     with contextlib.suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
-        return set(re.findall(rf'^{METRIC}{{id="([^"]+)".* 1$', file.read(), re.MULTILINE))
+        return set(re.findall(rf'^{METRIC}{{id="([^"]+)".* 1(?:\.0)?$', file.read(), re.MULTILINE))
     return set()
 
 

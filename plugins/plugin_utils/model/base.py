@@ -16,7 +16,7 @@ _ELECTION_MODULES = (
     *(f"redis/{name}.py" for name in ("__init__", "contract", "election", "local_client", "login", "trust")),
     *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
 )
-_HOST_MODULES = ("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py")
+_HOST_MODULES = ("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py", "host/textfile.py")
 # The modules that each program imports from outside its own package.
 PROGRAM_IMPORTS = {
     "cache": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/resp.py"),
@@ -28,7 +28,7 @@ PROGRAM_IMPORTS = {
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),
     "monitoring": (
-        *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py"),
+        *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py", "host/textfile.py"),
         *("redis/__init__.py", "redis/holes.py"),
     ),
 }

@@ -137,6 +137,7 @@ class Services(Cache):
             files.append(managed_file(self._metrics_path, absent=True))
         # The playbooks that warm, invalidate and report need redis-py even if no service is installed.
         packages = [*(["python3-redis"] if self.families else []), *(["python3-psycopg2"] if self.database else [])]
+        packages += ["python3-prometheus-client"] if self.is_monitored else []
         units = [*warm_units, *metrics_units]
         return {"files": files, "users": users, "units": units, "sweep": sweep, "packages": packages}
 

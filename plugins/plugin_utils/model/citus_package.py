@@ -64,7 +64,7 @@ class PackageModel(ClusterModel):
         """{packages, held, hold} for due.apt_differs()."""
         packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
         if self.is_backed_up:
-            packages += ["pgbackrest", "acl"] if self.is_monitored else ["pgbackrest"]
+            packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
         return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
 
     def list_sources(self):
@@ -114,6 +114,8 @@ class PackageModel(ClusterModel):
         sources = {"sources": self.list_sources()}
         return {
             "missing": missing,
+            # Otherwise the candidates are not queried, because installing them would upgrade a running server.
+            "is_server_missing": any(name in missing for name in apt["held"]),
             "files": [
                 managed_file(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
                 managed_file(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),

@@ -98,6 +98,7 @@ class Monitoring(Model):
         """Return the options that make systemd_units wait for missing packages and refuse conflicts."""
         packages = {
             "prometheus-node-exporter": True,
+            "python3-prometheus-client": self.has_redis or self.has_postgresql,
             "prometheus-redis-exporter": self.has_redis,
             "prometheus-postgres-exporter": self.has_postgresql,
             **dict.fromkeys(("prometheus", "prometheus-alertmanager"), self.machine["watches"]),
@@ -160,9 +161,11 @@ class Monitoring(Model):
             _static(SYSUSERS),
             _template("/etc/tmpfiles.d/cistern-report.conf"),
             managed_file(LIBRARY, "0755"),
-            _static(f"{LIBRARY}/certificates", "0755"),
+            *program_files(LIBRARY, "monitoring"),
             _template(f"{UNITS}/cistern-certificates.service", values),
             _template(f"{CERTIFICATES}.timer", values),
+            # Earlier versions installed a shell script.
+            managed_file(f"{LIBRARY}/certificates", absent=True),
         ]
         # Restarting the timer reports new advisories immediately.
         return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer", ADVISORIES]}]
@@ -174,7 +177,7 @@ class Monitoring(Model):
         known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
         relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
         advisories = managed_file(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
-        return [_static(REDIS_WRAPPER, "0755"), drop_in, *program_files(LIBRARY, "monitoring"), advisories], [unit]
+        return [_static(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
 
     def _postgres_exporter(self):
         drop_in, unit = self._exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])

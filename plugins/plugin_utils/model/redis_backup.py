@@ -158,6 +158,7 @@ class Backup(RedisInstance):
         if absent:
             return {"files": files, "units": services, "users": [], "sweep": [], "checks": [], "packages": []}
         optional = {"openssh-client": options["repository"].startswith("sftp:"), "acl": self.is_monitored}
+        optional["python3-prometheus-client"] = self.is_monitored
         return {
             "files": files,
             "units": services,

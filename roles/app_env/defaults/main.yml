@@ -11,3 +11,4 @@ app_env_owner: root
 app_env_group: root
 app_env_restart: ''
 app_env_database_sslmode: verify-full
+app_env_doctor_libraries: true

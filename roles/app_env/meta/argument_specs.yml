@@ -51,3 +51,9 @@ argument_specs:
         type: str
         choices: [require, verify-ca, verify-full]
         default: verify-full
+      app_env_doctor_libraries:
+        description:
+          - Whether to install C(python3-dotenv) and, with Citus, C(python3-psycopg2). The doctor needs them to check the .env file and its
+            connections, and warns if they are missing. They are installed only if Ansible uses the system Python of Debian or Ubuntu.
+        type: bool
+        default: true

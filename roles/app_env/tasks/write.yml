@@ -44,6 +44,7 @@
 - name: Write the .env file
   cistern.core.managed_files:
     files: "{{ __app_env_files }}"
+    libraries: "{{ {'dotenv': 'python3-dotenv'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
 
 - name: Restart the application
@@ -57,3 +58,15 @@
   when: >-
     app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.why | default('') != ''
                                or redis_rotate is defined or citus_rotate is defined)
+
+- name: Install the Python libraries for the doctor
+  ansible.builtin.apt:
+    name: "{{ __app_env_written.missing_packages }}"
+    install_recommends: false
+    update_cache: true
+    cache_valid_time: 3600
+    lock_timeout: 600
+  register: __app_env_libraries_installed
+  # The application does not need them, so a failure must not interrupt a password rotation. The doctor warns instead.
+  ignore_errors: true
+  when: __app_env_written.missing_packages != [] and app_env_doctor_libraries | bool

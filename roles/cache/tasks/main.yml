@@ -14,6 +14,7 @@
     - name: Install the cache programs and units
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
+        waits: true
       register: __cache_installed
 
     - name: Skip hosts that need no packages or data files
@@ -36,6 +37,11 @@
         msg: "[APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}:
           the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.unseen }}"
       when: ansible_check_mode and __cache_installed.unseen != ''
+
+    - name: Install the cache programs and units after their libraries
+      cistern.core.systemd_units:
+        service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
+      when: __cache_installed.missing != []
 
     - name: Copy the data files for cache warming
       cistern.core.cache_warm_files:

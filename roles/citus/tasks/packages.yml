@@ -5,12 +5,12 @@
     packages: "{{ __citus_apt_query.packages }}"
   register: __citus_offered
   check_mode: false
-  when: __citus_packages.missing != []
+  when: __citus_packages.is_server_missing
 
 - name: Add the repositories and their keys
   cistern.core.managed_files:
     files: "{{ __citus_packages.files }}"
-  when: __citus_packages.missing != []
+  when: __citus_packages.is_server_missing
 
 - name: "Install the packages of Citus {{ citus_version }}"
   ansible.builtin.apt:

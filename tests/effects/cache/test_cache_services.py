@@ -145,9 +145,9 @@ def test_metrics_come_from_one_instance_with_a_restricted_user(cache):
         instance.run(COLLECT_METRICS)
     assert not primary.host.file(METRICS_FILE).exists
     metrics = replica.run(f"cat {METRICS_FILE}").splitlines()
-    assert 'cistern_cache_family_keys{deployment="cache",family="message"} 40' in metrics
-    assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="message"} 40' in metrics
-    assert 'cistern_cache_unknown_keys{deployment="cache"} 1' in metrics
+    assert 'cistern_cache_family_keys{deployment="cache",family="message"} 40.0' in metrics
+    assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="message"} 40.0' in metrics
+    assert 'cistern_cache_unknown_keys{deployment="cache"} 1.0' in metrics
     assert replica.run(f"stat --format '%a %U' {METRICS_FILE}") == "644 cistern-report"
 
     assert replica.redis().execute_command("ACL", "LOG") == []

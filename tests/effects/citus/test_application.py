@@ -6,7 +6,7 @@ import states
 
 def test_the_application_finds_its_database(playbook, coordinator, application, tmp_path):
     run = playbook.run(name="app_env", options=["-vvv", "--diff"])
-    assert run.changed == 1 and playbook.run(name="app_env").changed == 0
+    assert run.changed >= 1 and playbook.run(name="app_env").changed == 0
     # as it is, and as it stands in the URL
     assert not any(part in run.output for part in ("throw-away#1", "throw-away%231"))
     assert application.check_output("stat --format '%a %U:%G' /srv/app/.env /srv/app/citus-ca.crt").split("\n") == [

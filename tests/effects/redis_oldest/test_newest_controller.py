@@ -21,7 +21,7 @@ HOST = "newest1"
 NEWEST = "ansible-core==2.21.5"
 # The unit tests that depend on ansible-core, and the other packages they need.
 UNIT_TESTS = ("common", "host", "app_env", "redis", "firewall", "doctor")
-TEST_PACKAGES = ("psycopg[binary]", "pytest", "python-dotenv", "redis")
+TEST_PACKAGES = ("psycopg[binary]", "psycopg2-binary", "pytest", "python-dotenv", "redis")
 TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # What this machine's pip is told of its index goes for that of the host, but for what names a path of this machine.

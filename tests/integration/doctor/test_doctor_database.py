@@ -1,4 +1,4 @@
-"""The doctor's TLS and SCRAM client against a real PostgreSQL server."""
+"""The doctor's DATABASE_URL check against a real PostgreSQL server."""
 
 import os
 import time
@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import postgre
 from certificates import Authority
 from doctor_evidence import judged
 from local_postgres import OS_USER, LocalPostgres
+from messages import Message
 
 
 @pytest.fixture(scope="module")
@@ -30,6 +31,7 @@ def server():
     [
         ("correct%2Fpassword", "ca.crt", {"env-database-certificate-ends"}),
         ("incorrect", "ca.crt", {"env-database-certificate-ends", "env-database-refused"}),
+        ("correct%2Fpassword", "missing.crt", {"env-database-certificate"}),
         ("correct%2Fpassword", "other.crt", {"env-database-certificate"}),
     ],
 )
@@ -40,3 +42,18 @@ def test_reports_login_and_certificate_problems(server, password, ca_file, findi
     evidence = {"app": {"database": observed}, "machine": {"clock": {"now": time.time()}}}
     assert {each.id for each in judged({"have": {"watch1": evidence}})[0]} == findings
     assert password not in str(observed)
+
+
+def test_reports_missing_openssl(server, monkeypatch):
+    monkeypatch.setenv("PATH", "/nonexistent")
+    options = f"sslmode=verify-full&sslrootcert={server.directory / 'ca.crt'}"
+    observed = postgres.observe(
+        f"postgresql://app:correct%2Fpassword@{server.address}:{server.port}/postgres?{options}"
+    )
+    assert (observed["login"], observed["missing_package"]) == ("accepted", "openssl")
+
+
+def test_reports_server_without_tls():
+    with LocalPostgres() as server:
+        observed = postgres.observe(f"postgresql://app:x@{server.address}:{server.port}/postgres?sslmode=require")
+    assert observed["login"] == "refused" and observed["why"] == Message("DOCTOR_DATABASE_NO_TLS")

@@ -31,7 +31,7 @@ def test_the_programs_can_be_loaded_without_a_library(tmp_path):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
     loaded = (
-        "import importlib, sys; sys.modules['redis'] = sys.modules['psycopg2'] = None; "
+        "import importlib, sys; sys.modules.update(redis=None, psycopg2=None, prometheus_client=None); "
         "from cistern.backup import __main__; "
         "[print(importlib.import_module(f'cistern.backup.{server}.{name}').main.__name__)"
         " for server, verbs in __main__.VERBS.items() for name in verbs.values()]"

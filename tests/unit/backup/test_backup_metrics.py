@@ -3,6 +3,7 @@
 import contextlib
 import re
 import subprocess
+import sys
 import time
 import types
 from pathlib import Path
@@ -130,6 +131,16 @@ def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch)
     assert job.facts["run"] == {**RUN, "ok": False, "at": NOON + 9, "reachable": False}
     assert job.facts["verify"] == {"ok": True, "at": NOON}
     assert 'repository_reachable{deployment="cache"} 0' in file.read_text("utf-8")
+
+
+@pytest.mark.parametrize("missing", ["library", "directory"])
+def test_backup_succeeds_if_metrics_cannot_be_written(missing, tmp_path, monkeypatch, capsys):
+    file = tmp_path / ("backup.prom" if missing == "library" else "missing/backup.prom")
+    if missing == "library":
+        monkeypatch.setitem(sys.modules, "prometheus_client", None)
+    job = Job(tmp_path, [{"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}], str(file))
+    assert metrics.report(job, run=RUN)["keys"] == 70 and not file.exists()
+    assert capsys.readouterr().err == Message("BACKUP_METRICS_NOT_WRITTEN", str(file))
 
 
 def test_where_nobody_is_told_a_run_is_remembered_all_the_same(tmp_path):

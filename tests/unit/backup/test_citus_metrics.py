@@ -1,6 +1,7 @@
 """What a node reports of its backups: of the repository, of its last runs, and of what nobody knows."""
 
 import re
+import sys
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics
@@ -90,8 +91,15 @@ def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch)
     job.pgbackrest.fails["info"] = NotReachable("it is away")
     assert metrics.report(job, check={"ok": False, "at": NOON + 9}) is None
     found = dict(re.findall(r'^cistern_citus_backup_(\w+)\{deployment="citus"\} (\S+)$', file.read_text("utf-8"), re.M))
-    assert (found["backups"], found["run_success"], found["check_success"]) == ("2", "1", "0")
-    assert found["repository_reachable"] == "0"
+    assert (found["backups"], found["run_success"], found["check_success"]) == ("2.0", "1.0", "0.0")
+    assert found["repository_reachable"] == "0.0"
+
+
+def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys):
+    monkeypatch.setitem(sys.modules, "prometheus_client", None)
+    job = Job(tmp_path, Repository("db1", stanza("db1", NEWEST)), metrics=str(tmp_path / "x.prom"))
+    assert metrics.report(job, run={"ok": True, "at": NOON})["label"] == NEWEST["label"]
+    assert "[BACKUP_METRICS_NOT_WRITTEN]" in capsys.readouterr().err
 
 
 def test_a_schedule_that_a_node_does_not_have_is_not_reported(tmp_path, monkeypatch):

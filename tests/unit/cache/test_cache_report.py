@@ -465,10 +465,10 @@ def test_metrics_are_what_the_walk_found():
     one = counted((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
     found = {"walk": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
     lines = metrics.text(found, POLICY, 1000.7).splitlines()
-    assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200' in lines
-    assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2' in lines
-    assert 'cistern_cache_unknown_keys{deployment="cache"} 2' in lines
-    assert 'cistern_cache_walk_timestamp_seconds{deployment="cache"} 1000' in lines
+    assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200.0' in lines
+    assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
+    assert 'cistern_cache_unknown_keys{deployment="cache"} 2.0' in lines
+    assert 'cistern_cache_walk_timestamp_seconds{deployment="cache"} 1000.0' in lines
 
 
 @pytest.mark.parametrize(

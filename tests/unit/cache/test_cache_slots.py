@@ -250,8 +250,8 @@ def test_slots_that_nobody_told_of(found, text):
 def test_metrics_of_a_shard_have_its_name():
     found = walk((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
     lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
-    assert 'cistern_cache_family_keys{deployment="feed",shard="feed1",family="user_profile"} 1' in lines
-    assert 'cistern_cache_walk_keys{deployment="feed",shard="feed1"} 1' in lines
+    assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
+    assert 'cistern_cache_walk_keys{deployment="feed",shard="feed1"} 1.0' in lines
 
 
 # -- what an application drops together

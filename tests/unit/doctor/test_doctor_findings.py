@@ -408,7 +408,7 @@ def kernel(container, **state):
             {"evidence": ["timed out"]},
         ),
         (
-            {"watch1": {"app": {"database": {"login": ""}}}},
+            {"watch1": {"app": {"database": {"login": "refused"}}}},
             "env-database-refused",
             {"fix": f"{PLAY}/app_env.yml --limit watch1"},
         ),

@@ -26,7 +26,7 @@ def read_by_dotenv(text):
 
 
 def test_what_is_written_is_read_back():
-    read, wrong = doctor_dotenv.read("\n".join(["# a comment", *env.lines(VALUES), ""]))
+    read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.lines(VALUES), ""]))
     assert wrong == []
     assert {key: read[key] for key in VALUES} == {key: env.as_text(value) for key, value in VALUES.items()}
 
@@ -44,12 +44,21 @@ def test_what_is_written_is_read_back():
     ],
 )
 def test_files_by_hand_are_read_as_python_dotenv_does(text):
-    assert doctor_dotenv.read(text) == (read_by_dotenv(text), [])
+    assert doctor_dotenv.parse(text) == (read_by_dotenv(text), [])
 
 
-@pytest.mark.parametrize(("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("A='x' y\n", [1])])
+@pytest.mark.parametrize(
+    ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
+)
 def test_lines_that_are_none_are_told(text, wrong):
-    assert doctor_dotenv.read(text)[1] == wrong
+    assert doctor_dotenv.parse(text)[1] == wrong
+
+
+def test_reports_only_the_file_mode_without_python_dotenv(tmp_path, monkeypatch):
+    monkeypatch.setattr(doctor_dotenv, "dotenv", None)
+    (tmp_path / ".env").touch(0o600)
+    result = doctor_app.observe({"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}})
+    assert result == {"exists": True, "mode": "0600", "missing_package": "python3-dotenv"}
 
 
 def test_a_url_is_told_without_its_secret():
@@ -137,10 +146,22 @@ def test_what_is_no_redis_is_told():
         connection.call("PING")
 
 
-def test_a_database_that_takes_no_tls_is_told():
-    address, port = answering(b"N")
-    told = doctor_postgres.observe(f"postgresql://me:secret@{address}:{port}/chat?sslmode=require")
-    assert told["connects"] and told["login"] == "refused" and told["why"] == Message("DOCTOR_DATABASE_NO_TLS")
+@pytest.fixture
+def listener():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        yield f"127.0.0.1:{server.getsockname()[1]}"
+
+
+@pytest.mark.parametrize("password", ["se%cret", "se@cret", "se/cret"])
+def test_invalid_database_url_does_not_leak_the_password(password, listener):
+    result = doctor_postgres.observe(f"postgresql://me:{password}@{listener}/chat")
+    assert result["why"] == Message("DOCTOR_DATABASE_URL_INVALID") and "cret" not in str(result)
+
+
+def test_tests_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
+    monkeypatch.setattr(doctor_postgres, "psycopg2", None)
+    result = doctor_postgres.observe(f"postgresql://me:secret@{listener}/chat")
+    assert (result["connects"], result["login"], result["missing_package"]) == (True, "", "python3-psycopg2")
 
 
 def test_a_database_that_is_not_there_is_told():

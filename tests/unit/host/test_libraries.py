@@ -39,3 +39,10 @@ def test_that_of_the_system_gets_it_from_apt(monkeypatch, tmp_path):
     # what is compiled for another version cannot be loaded
     monkeypatch.setattr(libraries, "SYSTEM", str(tmp_path / "python3.1"))
     assert libraries.lacking(["nobody_has_this"], ["python3-nobody"]) != []
+
+
+def test_offers_packages_only_to_the_system_python(monkeypatch):
+    packages = {"json": "python3-json", "no_such_library": "python3-missing"}
+    for is_system, expected in ((True, ["python3-missing"]), (False, [])):
+        monkeypatch.setattr(libraries, "_is_of_the_system", lambda answer=is_system: answer)
+        assert libraries.find_installable(packages) == expected

@@ -17,7 +17,7 @@ IDS = [each["id"] for each in KNOWN["advisories"]]
 
 def values(text):
     lines = [line for line in text.splitlines() if not line.startswith("#")]
-    return {line.split('"')[1]: line.rpartition(" ")[2] for line in lines}
+    return {line.split('"')[1]: line.rpartition(" ")[2].removesuffix(".0") for line in lines}
 
 
 @pytest.fixture

@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import local_cl
 
 OURS, PUBLIC = certificates.Authority.unknown(), certificates.Authority.unknown("a CA that the machine trusts")
 PASSWORD = "throw-away"
+SSL_REQUEST = bytes.fromhex("0000000804d2162f")  # PostgreSQL's request to start TLS
 # the redis-py of hosts knows no other way
 pytestmark = pytest.mark.filterwarnings("ignore:.*lib_name and lib_version will be removed")
 
@@ -22,8 +23,8 @@ pytestmark = pytest.mark.filterwarnings("ignore:.*lib_name and lib_version will 
 class Listener(socketserver.BaseRequestHandler):
     def handle(self):
         with contextlib.suppress(OSError):
-            if self.request.recv(len(postgres.SSL_REQUEST), socket.MSG_PEEK) == postgres.SSL_REQUEST:
-                self.request.recv(len(postgres.SSL_REQUEST))
+            if self.request.recv(len(SSL_REQUEST), socket.MSG_PEEK) == SSL_REQUEST:
+                self.request.recv(len(SSL_REQUEST))
                 self.request.sendall(b"S")
             with self.server.context.wrap_socket(self.request, server_side=True) as stream:
                 self.server.callers.append(stream.getpeercert())

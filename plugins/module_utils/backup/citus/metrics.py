@@ -3,7 +3,7 @@
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import exposition, period
+from ..metrics import exposition, log_write_errors, period
 
 PREFIX = "cistern_citus_backup_"
 # The deployment by its name in the metrics of the servers.
@@ -59,9 +59,9 @@ def report(job, **runs):
             "verify_period_seconds": period(job.verify) if job.verify else None,
             "point_period_seconds": period(job.restore_point) if job.coordinates else None,
         }
-        # until it is whole its name does not end in .prom, and the exporter takes no notice
-        text = exposition(PREFIX, METRICS, CLUSTER, values(facts, periods, job.coordinates))
-        atomic.write(job.metrics, text, 0o644)
+        with log_write_errors(job.metrics):
+            text = exposition(PREFIX, METRICS, CLUSTER, values(facts, periods, job.coordinates))
+            atomic.write(job.metrics, text, 0o644)
     return (facts.get("backups") or [None])[-1] if facts["reachable"] else None
 
 

@@ -6,7 +6,7 @@ Each instance reports what the repository has, whoever put it there, so that a h
 from ...host import atomic
 from .. import shrink
 from ..errors import BackupFailed
-from ..metrics import exposition, period
+from ..metrics import exposition, log_write_errors, period
 from .listing import listed, usable
 
 PREFIX = "cistern_redis_backup_"
@@ -43,8 +43,8 @@ def report(job, run=None, verify=None):
     job.remember(**facts)
     if job.metrics:
         periods = {"period_seconds": period(job.schedule), "verify_period_seconds": period(job.verify)}
-        # until it is whole its name does not end in .prom, and the exporter takes no notice
-        atomic.write(job.metrics, text(job.deployment, facts, periods), 0o644)
+        with log_write_errors(job.metrics):
+            atomic.write(job.metrics, text(job.deployment, facts, periods), 0o644)
     return (facts.get("snapshots") or [None])[0]
 
 

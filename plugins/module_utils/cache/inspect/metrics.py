@@ -1,5 +1,7 @@
 """The metrics of a walk, as the textfile collector of the node exporter reads them. Pure."""
 
+from ...host import textfile
+
 OF_FAMILY = {
     "keys": ("cistern_cache_family_keys", "Keys of a family."),
     "bytes": ("cistern_cache_family_bytes", "Memory of the keys of a family, with their values."),
@@ -13,13 +15,12 @@ def text(found, policy, now, shard=""):
 
     `shard` is that of a cluster whose keys these are: figures of several add up.
     """
-    labels = f'deployment="{policy["deployment"]}"' + (f',shard="{shard}"' if shard else "")
-    lines = []
+    labels = {"deployment": policy["deployment"], **({"shard": shard} if shard else {})}
+    samples = []
     for field, (metric, about) in OF_FAMILY.items():
-        lines += [f"# HELP {metric} {about}", f"# TYPE {metric} gauge"]
         for name in policy["families"]:
             value = sum(database["families"][name][field] for database in found["databases"])
-            lines.append(f'{metric}{{{labels},family="{name}"}} {value}')
+            samples.append((metric, about, {**labels, "family": name}, value))
     scan = found["walk"]
     unknown = sum(database["unknown"]["keys"] for database in found["databases"])
     for metric, about, value in (
@@ -28,6 +29,5 @@ def text(found, policy, now, shard=""):
         ("cistern_cache_walk_seconds", "How long the last walk took.", scan["seconds"]),
         ("cistern_cache_walk_timestamp_seconds", "When the last walk ended.", int(now)),
     ):
-        lines += [f"# HELP {metric} {about}", f"# TYPE {metric} gauge"]
-        lines.append(f"{metric}{{{labels}}} {value}")
-    return "\n".join(lines) + "\n"
+        samples.append((metric, about, labels, value))
+    return textfile.format_gauges(samples)

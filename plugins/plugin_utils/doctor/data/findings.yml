@@ -140,6 +140,8 @@ __doctor_findings:
 
   # -- the application's .env, and what its host reaches with it
   env-missing: {severity: critical, part: Application, means: there is no .env}
+  env-not-inspected: {severity: warning, part: Application, means: the .env file was not checked because python3-dotenv is missing}
+  env-database-not-inspected: {severity: warning, part: Application, means: the database was not fully checked because python3-psycopg2 or openssl is missing}
   env-unreadable: {severity: warning, part: Application, means: the .env has lines that are none}
   env-incomplete: {severity: critical, part: Application, means: the .env lacks keys}
   env-differs: {severity: warning, part: Application, means: the .env says something else than the inventory}

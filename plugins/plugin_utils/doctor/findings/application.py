@@ -9,7 +9,10 @@ def judge(case):
     """Yield findings."""
     for host, want, state in case.having("app"):
         yield from _file(case, host, want, state)
-        if state["exists"]:
+        if package := state.get("missing_package"):
+            text = f"Without {package}, the doctor cannot check the contents of {want['path']} or its connections."
+            yield case.found("env-not-inspected", host, text, {}, f"apt-get install {package}")
+        elif state["exists"]:
             yield from _sentinels(case, host, state)
             yield from _servers(case, host, state)
             yield from _far(case, host, state)
@@ -20,15 +23,15 @@ def _file(case, host, want, state):
     if not state["exists"]:
         yield case.found("env-missing", host, f"{want['path']} cannot be read.", {"why": state.get("why")}, fix)
         return
-    if state["wrong_lines"] or state.get("unreadable"):
+    if state.get("wrong_lines") or state.get("unreadable"):
         lines = hosts_text(str(number) for number in state["wrong_lines"])
         message = f"{want['path']} has what an application cannot read."
         yield case.found("env-unreadable", host, message, {"lines": lines}, fix)
-    if state["missing"]:
+    if state.get("missing"):
         yield case.found(
             "env-incomplete", host, f"{want['path']} lacks keys.", {"keys": hosts_text(state["missing"])}, fix
         )
-    if state["differs"]:
+    if state.get("differs"):
         evidence = {"keys": hosts_text(state["differs"]), **_shown(state)}
         yield case.found("env-differs", host, f"{want['path']} says something else than the inventory.", evidence, fix)
     if int(state["mode"], 8) & 0o007:

@@ -104,7 +104,11 @@ def _upgrades(case, host, want, state):
 
 def _reached(case, host, database):
     endpoint, evidence = database["endpoint"], {"why": database.get("why")}
-    fix = case.play("app_env", limit=host)
+    fix, package = case.play("app_env", limit=host), database.get("missing_package")
+    if package:
+        subject = "certificate expiry" if database["login"] else "login and certificate"
+        text = f"Without {package}, the doctor cannot check the {subject} of the database at {endpoint}."
+        yield case.found("env-database-not-inspected", host, text, {}, f"apt-get install {package}")
     if not database["connects"]:
         if not _stopped(case):
             text = f"The application does not reach the database at {endpoint}."
@@ -112,7 +116,7 @@ def _reached(case, host, database):
     elif database["tls"] == "refused":
         text = f"The application does not trust the certificate of the database at {endpoint}."
         yield case.found("env-database-certificate", host, text, evidence, fix)
-    elif database["login"] != "accepted":
+    elif database["login"] == "refused":
         text = f"The database at {endpoint} refuses what DATABASE_URL of the .env says."
         yield case.found("env-database-refused", host, text, evidence, fix)
     left = (database.get("ends") or 0) - case.reported(host, "machine")["clock"]["now"]

@@ -1,0 +1,25 @@
+"""Format metrics for the textfile collector of the node exporter."""
+
+import sys
+
+
+def format_gauges(samples):
+    """Return the Prometheus text format of (name, help text, {label: value}, value) samples.
+
+    All samples of a metric must have the same label names. Raises ImportError if prometheus_client is missing.
+    """
+    # Jobs on unmonitored hosts load this file but do not have the library.
+    try:
+        from prometheus_client import CollectorRegistry, Gauge, generate_latest
+    except ImportError as error:
+        raise ImportError(
+            f"[HOST_PYTHON_LIBRARY_MISSING] {sys.executable} cannot import prometheus_client. "
+            "Install python3-prometheus-client."
+        ) from error
+
+    registry, gauges = CollectorRegistry(), {}
+    for name, description, labels, value in samples:
+        if name not in gauges:
+            gauges[name] = Gauge(name, description, list(labels), registry=registry)
+        gauges[name].labels(**labels).set(value)
+    return generate_latest(registry).decode()

@@ -1,0 +1,35 @@
+"""`python3 -m cistern.monitoring.certificates FILE`: write certificate expiry times for the node exporter."""
+
+import glob
+import os
+import ssl
+import subprocess
+import sys
+
+from ..host import atomic, textfile
+
+METRIC = "cistern_certificate_end_seconds"
+DESCRIPTION = "Expiry time of a server or CA certificate, in seconds since the epoch."
+
+
+def list_certificates(directory):
+    """Return the paths of the Redis and Citus certificates that are in use."""
+    redis, citus = (glob.glob(f"{directory}/{name}/*.crt") for name in ("cistern-redis/*", "cistern-citus"))
+    # Disabling TLS removes a deployment's endpoints file and leaves its certificates to expire.
+    redis = [path for path in redis if os.path.exists(f"{os.path.dirname(path)}/endpoints")]
+    return sorted(filter(os.path.exists, redis + citus))
+
+
+def read_expiry(path):
+    """Return the expiry time of the first certificate in a PEM file, in seconds since the epoch."""
+    output = subprocess.check_output(["openssl", "x509", "-noout", "-enddate", "-in", path], text=True)
+    return ssl.cert_time_to_seconds(output.strip().partition("=")[2])
+
+
+def write_metrics(target, directory="/etc/ssl"):
+    samples = [(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
+    atomic.write(target, textfile.format_gauges(samples))
+
+
+if __name__ == "__main__":
+    write_metrics(sys.argv[1])
