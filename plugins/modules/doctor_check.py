@@ -1,16 +1,16 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action doctor_check, which runs on the controller and has no module."""
+"""Documentation for the doctor_check action plugin, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: doctor_check
 short_description: Validate the variables of the doctor
 description:
-  - Runs on the controller, before a host is asked. All errors are reported at once.
-  - Looks at the variables C(doctor_*) of all hosts of the play.
+  - Validates the C(doctor_*) variables of all hosts in the play and reports all errors together.
+  - Runs on the controller and contacts no host.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  thresholds: {description: "The limits that there are, with their defaults.", type: dict, required: true}
+  thresholds: {description: The valid threshold names with their default values., type: dict, required: true}
 """
 EXAMPLES = r"""
 - name: Validate the variables of the doctor

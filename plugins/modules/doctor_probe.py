@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Gather what there is to know of a host, for the doctor: one run, reads only, with tight limits of time."""
+"""Collect the state of a host for the doctor, in one read-only module run."""
 
 import locale
 import os
@@ -16,66 +16,67 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import service
 
 DOCUMENTATION = r"""
 module: doctor_probe
-short_description: Gather what there is to know of a host, for the doctor
+short_description: Collect the state of a host for the doctor
 description:
-  - Tells what the machine, its Redis, its Sentinel, its C(.env) and its node of Citus are, as far as the host has them.
-  - Reads only, in check mode too. What does not answer is told as such; no call waits for more than seconds.
-  - Nothing that it tells is a secret. What the host has is compared on the host with what it should be.
-  - Used through the action of the same name, which works out from the inventory what the host has.
+  - Inspects the machine and, if present, its Redis instance, Sentinel, C(.env) file and Citus node.
+  - Changes nothing and also runs in check mode. Each query times out after a few seconds, and the timeout is reported.
+  - Returns no secrets. Passwords are compared with the expected values on the host.
+  - The C(.env) checks need python-dotenv and psycopg2 on the host. A missing library is reported, not installed.
+  - The action plugin of the same name derives the options from the inventory.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  folders: {description: Folders whose disks are told., type: list, elements: path, default: []}
+  folders: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
   redis:
-    description: The instance of the host.
+    description: The host's Redis instance.
     type: dict
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
-      conf: {description: Its redis.conf., type: path, required: true}
-      log: {description: Its log file., type: str, default: ''}
-      folder: {description: The folder of its data., type: path, required: true}
-      certificates: {description: "Its certificates, if it speaks TLS.", type: list, elements: path, default: []}
-      addresses: {description: Where clients connect., type: list, elements: str, required: true}
-      port: {description: Its port., type: int, required: true}
-      password: {description: The password of the inventory., type: str, required: true}
+      conf: {description: Path of redis.conf., type: path, required: true}
+      log: {description: Path of the log file., type: str, default: ''}
+      folder: {description: The data directory., type: path, required: true}
+      certificates: {description: Paths of the TLS certificates., type: list, elements: path, default: []}
+      addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
+      port: {description: The TCP port., type: int, required: true}
+      password: {description: The password from the inventory., type: str, required: true}
   sentinel:
-    description: The Sentinel of the host.
+    description: The host's Sentinel.
     type: dict
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
-      conf: {description: Its sentinel.conf., type: path, required: true}
-      log: {description: Its log file., type: str, default: ''}
-      addresses: {description: Where clients connect., type: list, elements: str, required: true}
-      port: {description: Its port., type: int, required: true}
-      password: {description: The password of the inventory., type: str, required: true}
+      conf: {description: Path of sentinel.conf., type: path, required: true}
+      log: {description: Path of the log file., type: str, default: ''}
+      addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
+      port: {description: The TCP port., type: int, required: true}
+      password: {description: The password from the inventory., type: str, required: true}
   app:
-    description: The file of the application.
+    description: The application's C(.env) file.
     type: dict
     suboptions:
-      path: {description: Its path., type: path, required: true}
-      values: {description: "What it should say of Redis, by key.", type: dict, required: true}
-      secrets: {description: "The same, of what nobody may see.", type: dict, required: true}
+      path: {description: Path of the file., type: path, required: true}
+      values: {description: The expected keys and values that are not secret., type: dict, required: true}
+      secrets: {description: The expected keys and values that contain passwords., type: dict, required: true}
   citus:
-    description: The node of the host.
+    description: The host's Citus node.
     type: dict
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
-      log: {description: Its log file., type: str, default: ''}
-      addresses: {description: Where clients connect., type: list, elements: str, required: true}
-      port: {description: Its port., type: int, required: true}
-      certificates: {description: Files of certificates., type: list, elements: path, required: true}
+      log: {description: Path of the log file., type: str, default: ''}
+      addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
+      port: {description: The TCP port., type: int, required: true}
+      certificates: {description: Paths of the TLS certificates., type: list, elements: path, required: true}
       database: {description: The Citus database., type: str, required: true}
       data_dir: {description: The data directory., type: path, required: true}
-      packages: {description: The packages of the server., type: list, elements: str, required: true}
+      packages: {description: The PostgreSQL and Citus packages., type: list, elements: str, required: true}
 """
 EXAMPLES = r"""
-- name: Look at the host
+- name: Inspect the host
   cistern.core.doctor_probe:
   register: __doctor_probed
 """
 RETURN = r"""
 evidence:
-  description: "What there is: C(machine), C(redis), C(sentinel), C(app) and C(citus), each as far as the host has it."
+  description: "The state of C(machine) and, if the host has them, of C(redis), C(sentinel), C(app) and C(citus)."
   type: dict
   returned: always
 """
@@ -124,7 +125,7 @@ SPEC = {
 
 
 def observe(params):
-    """Return the evidence; the parts wait for their servers at the same time."""
+    """Inspect the components concurrently, so that their timeouts do not add up."""
     begun = time.time()
     sockets = doctor_unit.listening()
     parts = {"machine": lambda: doctor_machine.observe(params["folders"])}
@@ -144,7 +145,7 @@ def observe(params):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # Do not depend on the session's umask.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     locale.setlocale(locale.LC_MESSAGES, "C")  # libpq errors are classified by their English text.
     module.exit_json(changed=False, evidence=observe(module.params))

@@ -1,4 +1,4 @@
-"""A node of Citus as the doctor sees it: its unit, where it listens, when its certificates end. Reads only."""
+"""Inspect a Citus node: unit, sockets, metadata, packages and certificates. Read-only."""
 
 import json
 import socket
@@ -20,8 +20,8 @@ WHERE nodename = node_name AND nodeport = node_port"""
 
 def observe(want, sockets):
     """Return the state of a node. Its TCP port is not probed, because the server would log that."""
-    here = [each for each in sockets if each["port"] == want["port"]]
-    bound = {each["address"] for each in here}
+    listeners = [each for each in sockets if each["port"] == want["port"]]
+    bound = {each["address"] for each in listeners}
     data = data_directory.observe(want["data_dir"])
     metadata = _read_metadata(want, data)
     is_coordinator = metadata and metadata["group"] == 0 and metadata["nodes"]
@@ -30,9 +30,9 @@ def observe(want, sockets):
         "metadata": metadata,
         "nodes": query(want, NODES_QUERY) if is_coordinator else {},
         "unit": doctor_unit.observe(want["unit"], want["log"]),
-        "sockets": here,
+        "sockets": listeners,
         "endpoints": {
-            f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_numeric(address)})}
+            f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
             for address in want["addresses"]
         },
         "packages": facts.offered(want["packages"]),
@@ -59,8 +59,8 @@ def query(want, statement):
     return json.loads(logs.run("runuser", "-u", "postgres", "--", "env", options, *psql).strip() or "null")
 
 
-def _numeric(address):
+def _resolve_address(address):
     try:
-        return {found[4][0] for found in socket.getaddrinfo(address, None, proto=socket.IPPROTO_TCP)}
+        return {entry[4][0] for entry in socket.getaddrinfo(address, None, proto=socket.IPPROTO_TCP)}
     except OSError:
         return {address}

@@ -1,4 +1,4 @@
-"""The machine as the doctor sees it: memory, disks, kernel, clock, what was killed, its firewall. Reads only."""
+"""Inspect the machine: memory, disks, kernel settings, clock, OOM kills and firewall. Read-only."""
 
 import ctypes
 import os
@@ -9,58 +9,60 @@ from ansible_collections.cistern.core.plugins.module_utils.host import facts as 
 from ansible_collections.cistern.core.plugins.module_utils.host import kernel
 from ansible_collections.cistern.core.plugins.module_utils.host.logs import run
 
-KERNEL = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
-KEEPERS = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
-# <sys/timex.h>: nobody keeps the clock
+KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
+NTP_SERVICES = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
+# From <sys/timex.h>: the clock is not synchronized.
 STA_UNSYNC = 0x40
-KILLED = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
+OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
 
 
 def observe(folders):
-    """Return what the machine is and has; `folders` are those whose disks are told."""
+    """Return the machine's state, including the file system usage of each directory in `folders`."""
     return {
         "container": kernel.in_container(),
         "cores": len(os.sched_getaffinity(0)),
         "load": round(os.getloadavg()[0], 2),
-        "memory": memory(),
-        "kernel": kernel.observe(KERNEL),
-        "killed": killed(),
-        "clock": clock(),
-        "guarded": guarded(),
-        "disks": {folder: disk(folder) for folder in folders},
+        "memory": read_memory(),
+        "kernel": kernel.observe(KERNEL_SETTINGS),
+        "killed": list_oom_kills(),
+        "clock": read_clock(),
+        "guarded": list_firewalled_ports(),
+        "disks": {folder: read_disk_usage(folder) for folder in folders},
     }
 
 
-def memory():
+def read_memory():
     """Return total and available memory, and swap, in bytes."""
     with open("/proc/meminfo", encoding="utf-8") as file:
-        found = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
+        meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
     return {
         "total": machine.memory_mb() << 20,
-        "available": found.get("MemAvailable", 0),
-        "swap_total": found.get("SwapTotal", 0),
-        "swap_free": found.get("SwapFree", 0),
+        "available": meminfo.get("MemAvailable", 0),
+        "swap_total": meminfo.get("SwapTotal", 0),
+        "swap_free": meminfo.get("SwapFree", 0),
     }
 
 
-def killed():
-    """Return what the kernel killed for memory within a day, as far as the journal tells."""
-    found = run("journalctl", "--no-pager", "--output=short-iso", "--since=-24h", "--lines=5", f"--grep={KILLED}")
-    return [line[:200] for line in found.splitlines() if not line.startswith("-- ")]
+def list_oom_kills():
+    """Return the last five journal entries about OOM kills in the past 24 hours."""
+    output = run(
+        "journalctl", "--no-pager", "--output=short-iso", "--since=-24h", "--lines=5", f"--grep={OOM_KILL_PATTERN}"
+    )
+    return [line[:200] for line in output.splitlines() if not line.startswith("-- ")]
 
 
-def clock():
-    """Return whether the clock is kept, None where nobody can say, and by what.
+def read_clock():
+    """Return {synchronized, service, now}. `synchronized` is None if unknown; `service` names the active NTP services.
 
-    The kernel knows. timedatectl would ask it too, and start a service for that.
+    This queries the kernel directly, because timedatectl would start a service to do the same.
     """
-    services = [each for each in KEEPERS if run("systemctl", "is-active", each).strip() == "active"]
-    return {"synchronized": _synchronized(), "service": ", ".join(services), "now": time.time()}
+    services = [each for each in NTP_SERVICES if run("systemctl", "is-active", each).strip() == "active"]
+    return {"synchronized": _is_synchronized(), "service": ", ".join(services), "now": time.time()}
 
 
-def _synchronized():
+def _is_synchronized():
     try:
-        # struct timex: modes, offset, freq, maxerror, esterror, status; 0 for modes changes nothing
+        # struct timex starts with modes, offset, freq, maxerror, esterror, status. With modes = 0, the call only reads.
         timex = (ctypes.c_long * 64)()
         if ctypes.CDLL(None, use_errno=True).adjtimex(ctypes.byref(timex)) < 0:
             return None
@@ -69,14 +71,14 @@ def _synchronized():
     return not ctypes.cast(timex, ctypes.POINTER(ctypes.c_int))[5 * ctypes.sizeof(ctypes.c_long) // 4] & STA_UNSYNC
 
 
-def guarded():
-    """Return the ports that the rules of the toolkit close, as they are loaded, to all but their peers."""
+def list_firewalled_ports():
+    """Return the ports that Cistern's loaded nftables rules restrict to the allowed peers."""
     rules = run("nft", "--stateless", "list", "table", "inet", "cistern")
     return [int(port) for port in re.findall(r"tcp dport (\d+) counter reject", rules)]
 
 
-def disk(folder):
-    """Return what the disk of a folder has, in bytes; of the nearest folder above that exists."""
+def read_disk_usage(folder):
+    """Return the byte and inode usage of the file system of a directory, or of its nearest existing parent."""
     path = folder
     while path != "/" and not os.path.exists(path):
         path = os.path.dirname(path)
@@ -84,7 +86,7 @@ def disk(folder):
     return {
         "exists": path == folder,
         "total": state.f_blocks * state.f_frsize,
-        # what the superuser keeps for itself is no use to a server
+        # Blocks reserved for root are not available to the servers.
         "free": state.f_bavail * state.f_frsize,
         "files": state.f_files,
         "files_free": state.f_favail,
@@ -93,17 +95,17 @@ def disk(folder):
 
 
 def swapped(pid):
-    """Return how much of a process lies in swap, in bytes."""
+    """Return the swap usage of a process in bytes, or 0 if unknown."""
     try:
         with open(f"/proc/{pid}/status", encoding="utf-8") as file:
-            found = re.search(r"^VmSwap:\s+(\d+)", file.read(), re.MULTILINE)
+            match = re.search(r"^VmSwap:\s+(\d+)", file.read(), re.MULTILINE)
     except OSError:
         return 0
-    return int(found.group(1)) * 1024 if found else 0
+    return int(match.group(1)) * 1024 if match else 0
 
 
 def may_write(folder, user):
-    """Whether a user may make a file in a folder, by owner, group and mode; None where that cannot be told."""
+    """Whether owner, group and mode allow a user to create files in a directory. None if either does not exist."""
     import grp
     import pwd
 

@@ -1,4 +1,4 @@
-"""An instance as the doctor sees it: its unit, its file, and what the server says of itself, twice. Reads only."""
+"""Inspect a Redis instance: its unit, its redis.conf and two samples of INFO. Read-only."""
 
 import functools
 import re
@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import shadow a
 
 SAMPLE_SECONDS = 1
 HOUR = 3600
-# What is judged, in the words of INFO and of CONFIG GET.
+# The INFO fields and the settings that the findings use.
 INFO = re.compile(
     r"(redis_version|process_id|uptime_in_seconds|used_cpu_(sys|user)|loading|role|used_memory|used_memory_rss"
     r"|maxmemory|maxmemory_policy|mem_fragmentation_(ratio|bytes)|evicted_keys|expired_keys|keyspace_(hits|misses)"
@@ -50,7 +50,7 @@ CONFIG = (
     "cluster-require-full-coverage",
     "tls-cluster",
 )
-# Of these the running server and its file must tell the same; topology and secrets are judged elsewhere.
+# Excluded when the running configuration is compared with redis.conf. Topology and passwords have their own findings.
 _NOT_DRIFT = {
     "replicaof",
     "slaveof",
@@ -67,11 +67,11 @@ _NOT_DRIFT = {
 
 
 def observe(want, sockets):
-    """Return what there is of an instance; no secret is in it."""
+    """Return the state of an instance, without secrets. `sockets` lists the machine's listening TCP sockets."""
     unit = doctor_unit.observe(want["unit"], want["log"])
     file = doctor_unit.conf(want["conf"])
     text = file.pop("text")
-    meaning = _meaning(text, file)
+    meaning = _evaluate_config(text, file)
     file["password"] = redis_conf.value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
@@ -95,16 +95,16 @@ def observe(want, sockets):
     for address in want["addresses"]:
         endpoint = f"{address} {want['port']}"
         found["endpoints"][endpoint] = doctor_resp.observe(found, address, want["port"], passwords, read)
-    other = redis_conf.value(text, "port", str(want["port"]))
+    configured_port = redis_conf.value(text, "port", str(want["port"]))
     if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
-        # it may listen somewhere else than it should
-        for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", other)]):
+        # The server may be listening on a different address or port than the inventory declares.
+        for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
             doctor_resp.observe(found, address, port, passwords, read)
     return found
 
 
-def _meaning(text, file):
-    """Return what the server takes its file for; why it would not start with it goes to `problem`."""
+def _evaluate_config(text, file):
+    """Return the settings that a temporary server reads from redis.conf, or store its error in file["problem"]."""
     file["problem"] = ""
     if not text or not redis_server.is_installed():
         return {}
@@ -116,20 +116,20 @@ def _meaning(text, file):
 
 
 def _read_state(connection: doctor_resp.Connection, meaning):
-    """Return what a server says of itself; of its counters, what they are SAMPLE_SECONDS later too."""
+    """Query the server. `info` and `later` are INFO samples taken SAMPLE_SECONDS apart."""
     pings = []
     for _number in range(5):
-        begun = time.monotonic()
+        started = time.monotonic()
         connection.query("PING")
-        pings.append((time.monotonic() - begun) * 1000)
-    first, begun = _info(connection), time.monotonic()
+        pings.append((time.monotonic() - started) * 1000)
+    first, started = _read_info(connection), time.monotonic()
     settings = doctor_resp.pairs(connection.query("CONFIG", "GET", "*"))
-    found = {
+    state = {
         "info": first,
         "config": {name: settings[name] for name in CONFIG if name in settings},
         "ping_ms": round(min(pings), 3),
-        "slow": _slow(connection),
-        "latency": _latency(connection),
+        "slow": _read_slowlog(connection),
+        "latency": _read_latency_events(connection),
         "node": doctor_cluster.observe(connection),
         "drift": sorted(
             name
@@ -137,19 +137,19 @@ def _read_state(connection: doctor_resp.Connection, meaning):
             if name in settings and name not in _NOT_DRIFT and str(value) != settings[name]
         ),
     }
-    time.sleep(max(0, SAMPLE_SECONDS - (time.monotonic() - begun)))
+    time.sleep(max(0, SAMPLE_SECONDS - (time.monotonic() - started)))
     connection.extend()
-    found.update(later=_info(connection), seconds=round(time.monotonic() - begun, 2))
-    return found
+    state.update(later=_read_info(connection), seconds=round(time.monotonic() - started, 2))
+    return state
 
 
-def _info(connection: doctor_resp.Connection):
+def _read_info(connection: doctor_resp.Connection):
     read = doctor_resp.info(connection.call("INFO", "all"))
-    return {name: number(text) for name, text in read.items() if INFO.fullmatch(name)}
+    return {name: _parse_number(text) for name, text in read.items() if INFO.fullmatch(name)}
 
 
-def number(text):
-    """Return a number where the text is one."""
+def _parse_number(text):
+    """Convert a numeric string to int or float. Return other strings unchanged."""
     for kind in (int, float):
         try:
             return kind(text)
@@ -158,7 +158,7 @@ def number(text):
     return text
 
 
-def _slow(connection: doctor_resp.Connection):
+def _read_slowlog(connection: doctor_resp.Connection):
     """Return the slow commands of the last hour, without their arguments."""
     [now, _micro] = connection.query("TIME") or [0, 0]
     entries = connection.query("SLOWLOG", "GET", "25") or []
@@ -169,7 +169,7 @@ def _slow(connection: doctor_resp.Connection):
     ]
 
 
-def _latency(connection: doctor_resp.Connection):
+def _read_latency_events(connection: doctor_resp.Connection):
     """Return the events of the latency monitor of the last hour."""
     [now, _micro] = connection.query("TIME") or [0, 0]
     events = connection.query("LATENCY", "LATEST") or []

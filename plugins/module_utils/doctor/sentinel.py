@@ -1,4 +1,4 @@
-"""A Sentinel as the doctor sees it: its unit, its file, and what it knows of each deployment. Reads only."""
+"""Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
 from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
@@ -8,13 +8,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.topology import
 
 
 def observe(want, sockets):
-    """Return what there is of a Sentinel; no secret is in it."""
+    """Return the state of a Sentinel, without secrets. `sockets` lists the machine's listening TCP sockets."""
     unit = doctor_unit.observe(want["unit"], want["log"])
     file = doctor_unit.conf(want["conf"])
     text = file.pop("text")
     file["problem"] = ""
     if any(args is None for _name, args, _line in redis_conf.directives(text)):
-        file["problem"] = "a quote is not closed"
+        file["problem"] = "unbalanced quotes"
     found = {
         "unit": unit,
         "file": file,
@@ -51,13 +51,13 @@ def _read_state(connection: doctor_resp.Connection):
             "quorum": int(master["quorum"]),
             "ckquorum": quorum[0],
             "ckquorum_says": quorum[1],
-            "replicas": _known(connection.call("SENTINEL", "REPLICAS", name)),
-            "sentinels": _known(connection.call("SENTINEL", "SENTINELS", name)),
+            "replicas": _parse_member_flags(connection.call("SENTINEL", "REPLICAS", name)),
+            "sentinels": _parse_member_flags(connection.call("SENTINEL", "SENTINELS", name)),
         }
     return {"version": read.get("redis_version", ""), "tilt": read.get("sentinel_tilt") == "1", "monitors": monitors}
 
 
-def _known(entries):
-    """Return {endpoint: flags} of the replicas or the other Sentinels that it knows."""
+def _parse_member_flags(entries):
+    """Return {endpoint: flags} for a reply to SENTINEL REPLICAS or SENTINEL SENTINELS."""
     known = map(doctor_resp.pairs, entries)
     return {endpoint_key(each["ip"], each["port"]): each["flags"].split(",") for each in known}

@@ -1,4 +1,4 @@
-"""A service as the doctor sees it: its unit, why it failed, what it logged last, where it listens. Reads only."""
+"""Inspect a service: systemd unit, logs, package, sockets, configuration file and certificates. Read-only."""
 
 import calendar
 import os
@@ -7,22 +7,22 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts, logs, systemd
 
-SHOWN = ("SubState", "Result", "NRestarts", "ExecMainStatus")
+UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
 
 
 def observe(unit, log=""):
-    """Return the unit's state; where it does not run, with the last lines of its journal and of its log."""
+    """Return a unit's state. If it is not active or was restarted, include the end of its journal and log file."""
     try:
         state: dict = {**systemd.observe(unit)}
     except OSError:
-        return {"load": "unknown", "active": "unknown", "pid": 0, "replaced": "", "why": "there is no systemd"}
-    shown = logs.run("systemctl", "show", unit, "--property", ",".join(SHOWN))
-    more = {key: text for key, _sep, text in (line.partition("=") for line in shown.splitlines())}
+        return {"load": "unknown", "active": "unknown", "pid": 0, "replaced": "", "why": "systemd is not available"}
+    output = logs.run("systemctl", "show", unit, "--property", ",".join(UNIT_PROPERTIES))
+    properties = {key: text for key, _sep, text in (line.partition("=") for line in output.splitlines())}
     state.update(
-        sub=more.get("SubState", ""),
-        result=more.get("Result", ""),
-        restarts=int(more.get("NRestarts") or 0),
-        status=more.get("ExecMainStatus", ""),
+        sub=properties.get("SubState", ""),
+        result=properties.get("Result", ""),
+        restarts=int(properties.get("NRestarts") or 0),
+        status=properties.get("ExecMainStatus", ""),
         journal=[],
         log=[],
     )
@@ -35,33 +35,33 @@ def observe(unit, log=""):
 
 
 def package(name):
-    """Return {version, offered, security} of facts.offered(), and the holes that the installed one has `closed`."""
+    """Return a package's {version, offered, security}, and as `closed` the CVE IDs in its installed changelog."""
     return {**facts.offered([name])[name], "closed": changelog.closed([name])}
 
 
 def listening():
     """Return [{address, port, pid, program}] of the machine's listening TCP sockets."""
-    found = []
+    sockets = []
     for line in logs.run("ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes").splitlines():
-        words = line.split()
-        if len(words) < 4:
+        columns = line.split()
+        if len(columns) < 4:
             continue
-        address, _sep, port = words[3].rpartition(":")
-        who = re.search(r'\("([^"]+)",pid=(\d+)', line)
+        address, _sep, port = columns[3].rpartition(":")
+        process = re.search(r'\("([^"]+)",pid=(\d+)', line)
         if port.isdigit():
-            found.append(
+            sockets.append(
                 {
                     "address": address.strip("[]").partition("%")[0],
                     "port": int(port),
-                    "pid": int(who.group(2)) if who else 0,
-                    "program": who.group(1) if who else "",
+                    "pid": int(process.group(2)) if process else 0,
+                    "program": process.group(1) if process else "",
                 }
             )
-    return found
+    return sockets
 
 
 def conf(path):
-    """Return {exists, mode, owner, text}; the text stays on the host."""
+    """Return {exists, mode, text} for a file, with `why` if it is unreadable. `text` must not leave the host."""
     try:
         state = os.stat(path)
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -71,7 +71,7 @@ def conf(path):
 
 
 def certificate(path):
-    """Return {exists, ends}; `ends` is in seconds since the epoch, None where the file is no certificate."""
+    """Return {exists, ends}. `ends` is the expiry time in seconds since the epoch, or None without a certificate."""
     if not os.path.exists(path):
         return {"exists": False, "ends": None}
     output = logs.run("openssl", "x509", "-noout", "-enddate", "-in", path).strip().partition("=")[2]

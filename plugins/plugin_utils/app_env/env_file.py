@@ -1,4 +1,4 @@
-"""What is in the .env of an application host, and what is wrong with what the inventory says of it."""
+"""Build and validate the content of an application's .env file."""
 
 import re
 from pathlib import Path
@@ -30,170 +30,179 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.spelling impor
 
 BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
 DEFAULT_PATH = role_files.options("app_env")["app_env_path"]["default"]
-# Keys that are computed, with what to write instead.
-_OF_DEPLOYMENT = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
+# Keys that app_env must not set, each with the remedy for its error message.
+_DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
 COMPUTED = {
-    **dict.fromkeys([f"REDIS_{name}" for name in _OF_DEPLOYMENT], "write app_env_deployment"),
-    "CACHE_POLICY": "write cache_families of the deployment",
-    "DATABASE_URL": "write citus_database, citus_role and citus_password of the cluster",
-    "REDIS_USERNAME": "write app_env_redis_user",
-    "REDIS_PASSWORD": "write redis_password of the deployment",
-    "REDIS_SENTINEL_PASSWORD": "write redis_sentinel_password of the deployment",
+    **dict.fromkeys([f"REDIS_{name}" for name in _DEPLOYMENT_KEYS], "set app_env_deployment"),
+    "CACHE_POLICY": "set the deployment's cache_families",
+    "DATABASE_URL": "set the cluster's citus_database, citus_role and citus_password",
+    "REDIS_USERNAME": "set app_env_redis_user",
+    "REDIS_PASSWORD": "set the deployment's redis_password",
+    "REDIS_SENTINEL_PASSWORD": "set the deployment's redis_sentinel_password",
 }
 LOCATION = {
     "path": (r"(/[^/\0\n]+)+", f"the absolute path of a file, such as {DEFAULT_PATH}"),
-    "owner": (r"[A-Za-z_][\w.-]*", "the name of a user of the host"),
-    "group": (r"[A-Za-z_][\w.-]*", "the name of a group of the host"),
+    "owner": (r"[A-Za-z_][\w.-]*", "the name of a user on the host"),
+    "group": (r"[A-Za-z_][\w.-]*", "the name of a group on the host"),
 }
 
 
 def errors(hosts, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return the errors of all application hosts; the same sentence of several hosts stands once."""
-    found: dict = {}
+    """Return the errors of all application hosts. Each message appears once and ends with the affected hosts."""
+    hosts_by_error: dict = {}
     for host in hosts:
         try:
             file(host, inventory, deployments, baseline, cluster, policies)
-        except Wrong as wrong:
-            for text in wrong.args:
-                found.setdefault(text, []).append(host)
-    for (address, path), names in _files(hosts, inventory).items():
+        except Wrong as error:
+            for text in error.args:
+                hosts_by_error.setdefault(text, []).append(host)
+    for (address, path), names in _group_by_file(hosts, inventory).items():
         if len(names) > 1:
             text = (
-                f"[APP_ENV_PATH_CONFLICT] app_env_path: {path} of {address[0]} would be written for two applications; "
-                "give each its own"
+                f"[APP_ENV_PATH_CONFLICT] app_env_path: several applications use {path} on {address[0]}; "
+                "give each a different path"
             )
-            found.setdefault(text, []).extend(names)
-    return [f"{text} [{', '.join(names)}]" for text, names in found.items()]
+            hosts_by_error.setdefault(text, []).extend(names)
+    return [f"{text} [{', '.join(names)}]" for text, names in hosts_by_error.items()]
 
 
-def _files(hosts, inventory):
-    """Return {(machine, path): the application hosts that have their file there}."""
-    found: dict = {}
+def _group_by_file(hosts, inventory):
+    """Return {(machine, path): the application hosts that use this file}."""
+    hosts_by_file: dict = {}
     for host in hosts:
         try:
             path = str(read(inventory, host, "app_env_path", DEFAULT_PATH))
         except Wrong:
             continue
-        # one that is no path is told as such
+        # Invalid paths are reported separately.
         if path.startswith("/"):
-            found.setdefault((inventory.machine(host), normal(path)), []).append(host)
-    return found
+            hosts_by_file.setdefault((inventory.machine(host), normal(path)), []).append(host)
+    return hosts_by_file
 
 
 def file(host, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return {path, owner, group, values, notes, ca, policy} of the file of a host. Wrong has all its errors.
+    """Return {path, owner, group, values, notes, ca, policy} for a host's .env file. Raises InvalidVariables with all errors.
 
-    `deployments` are those of Redis, none where there is no Redis; `cluster` is what citus_check tells, if there is a
-    Citus; `policies` are those of cache_check. `ca` is where the CA of the database's nodes has to lie, empty where
-    nobody looks for it; `policy` is {path, content} of the file with the key families, {} where there are none.
+    `deployments`, `cluster` and `policies` come from redis_check, citus_check and cache_check, and may be empty. `ca`
+    is the path for the Citus CA certificate, or "" if the application does not verify the server. `policy` is {path,
+    content} for the cache policy file, or {} without key families.
     """
-    own = read_own(inventory, host)
-    wrong, done = list(find_unknown(inventory[host], "app_env")), []
-    policy = cache_policy.used(own, deployments, policies or {})
+    variables = read_own(inventory, host)
+    messages, results = list(find_unknown(inventory[host], "app_env")), []
+    policy = cache_policy.used(variables, deployments, policies or {})
     for part in (
-        lambda: _location(own),
-        lambda: _computed(host, own, inventory, deployments) if deployments else ({}, []),
-        lambda: database(host, own, inventory, cluster) if cluster else ({}, ""),
-        lambda: _settings(*read_settings(inventory, host), baseline, policy.get("ttls", {})),
+        lambda: _validate_location(variables),
+        lambda: _build_redis_values(host, variables, inventory, deployments) if deployments else ({}, []),
+        lambda: database(host, variables, inventory, cluster) if cluster else ({}, ""),
+        lambda: _merge_settings(*read_settings(inventory, host), baseline, policy.get("ttls", {})),
     ):
         try:
-            done.append(part())
+            results.append(part())
         except Wrong as error:
-            wrong += error.args
-    if wrong:
-        raise Wrong(*wrong)
-    location, (values, notes), (of_database, ca), settings = done
-    of_cache, policy_file = cache_policy.file(own, policy)
-    values = {**values, **of_database, **settings, **of_cache}
+            messages += error.args
+    if messages:
+        raise Wrong(*messages)
+    location, (values, notes), (database_values, ca), settings = results
+    cache_values, policy_file = cache_policy.file(variables, policy)
+    values = {**values, **database_values, **settings, **cache_values}
     return {**location, "values": values, "notes": notes, "ca": ca, "policy": policy_file}
 
 
-# -- what the application's host says
+# Variables of the application host
 
 
-def _location(own):
-    wrong = []
-    for part, (form, rule) in LOCATION.items():
-        value = own[f"app_env_{part}"]
-        if not isinstance(value, str) or not re.fullmatch(form, value):
-            wrong.append(f"[VAR_INVALID_FORMAT] {label_of(f'app_env_{part}', value)}: must be {rule}")
-    if wrong:
-        raise Wrong(*wrong)
-    return {part: own[f"app_env_{part}"] for part in LOCATION}
+def _validate_location(variables):
+    messages = []
+    for part, (pattern, rule) in LOCATION.items():
+        value = variables[f"app_env_{part}"]
+        if not isinstance(value, str) or not re.fullmatch(pattern, value):
+            messages.append(f"[VAR_INVALID_FORMAT] {label_of(f'app_env_{part}', value)}: must be {rule}")
+    if messages:
+        raise Wrong(*messages)
+    return {part: variables[f"app_env_{part}"] for part in LOCATION}
 
 
-def _settings(declared, broken, baseline, ttls):
-    """Return the application's own keys: what the inventory says, laid over the baseline; null takes one away."""
-    computed = {**COMPUTED, **dict.fromkeys(ttls, "write cache_ttls of the deployment")}
+def _merge_settings(declared, broken, baseline, ttls):
+    """Merge app_env into the baseline and add the cache TTLs. A null value removes a key."""
+    computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
         raise Wrong(f"[VAR_WRONG_TYPE] {label_of('app_env', declared)}: must be a mapping of keys and values")
-    merged, wrong = {**baseline, **declared}, []
+    merged, messages = {**baseline, **declared}, []
     for key, value in declared.items():
-        problem = f"[APP_ENV_KEY_COMPUTED] is computed; {computed[key]}" if key in computed else env.wrong_name(key)
+        problem = f"[APP_ENV_KEY_COMPUTED] is generated; {computed[key]}" if key in computed else env.wrong_name(key)
         problem = broken.get(key) or problem
         if not problem and value is not None:
             problem = next(misread(value), None) or env.wrong_value(value)
         if problem:
-            wrong.append(with_context(label_of(f"{key} in app_env", value, key), problem))
-    if wrong:
-        raise Wrong(*wrong)
+            messages.append(with_context(label_of(f"{key} in app_env", value, key), problem))
+    if messages:
+        raise Wrong(*messages)
     return {**{key: value for key, value in merged.items() if value is not None}, **ttls}
 
 
-# -- what the inventory of Redis says
+# Values derived from the Redis deployment
 
 
-def _computed(host, own, inventory, deployments):
-    name = _deployment(own["app_env_deployment"], deployments)
-    deployment, by_tls = transport.reached(deployments[name])
-    makers = {modes.SERVER: _standalone, modes.PRIMARY: _replication, modes.SENTINELS: _sentinel, modes.NODES: _nodes}
-    maker = makers[modes.of_deployment(deployment).client]
-    values, notes = maker(name, deployment, host, own["app_env_primary"], inventory)
-    values = transport.encrypted(values, deployment) if by_tls else values
-    values = {**values, **login(own["app_env_redis_user"], deployment["nodes"][0], inventory, values)}
+def _build_redis_values(host, variables, inventory, deployments):
+    name = _select_deployment(variables["app_env_deployment"], deployments)
+    deployment, uses_tls = transport.reached(deployments[name])
+    builders = {
+        modes.SERVER: _build_standalone_values,
+        modes.PRIMARY: _build_replication_values,
+        modes.SENTINELS: _build_sentinel_values,
+        modes.NODES: _build_cluster_values,
+    }
+    build = builders[modes.of_deployment(deployment).client]
+    values, notes = build(name, deployment, host, variables["app_env_primary"], inventory)
+    values = transport.encrypted(values, deployment) if uses_tls else values
+    values = {**values, **login(variables["app_env_redis_user"], deployment["nodes"][0], inventory, values)}
     if values["REDIS_PASSWORD"] is None:
-        notes = [*notes, f"REDIS_TLS_CERT is the login to Redis, as the user {own['app_env_redis_user']}."]
+        notes = [
+            *notes,
+            f"REDIS_TLS_CERT authenticates the application as the Redis user {variables['app_env_redis_user']}.",
+        ]
     return {key: value for key, value in values.items() if value is not None}, notes
 
 
-def _deployment(name, deployments):
+def _select_deployment(name, deployments):
     known = ", ".join(deployments)
     if name in deployments or (not name and len(deployments) == 1):
         return name or known
     if not name:
-        raise Wrong(f"[VAR_MISSING] app_env_deployment: is missing; write one of {known}")
+        raise Wrong(f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}")
     label, hint = label_of("app_env_deployment", name), did_you_mean(name, deployments) or "."
     raise Wrong(f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has {known}")
 
 
-def _standalone(name, deployment, host, chosen, inventory):
+def _build_standalone_values(name, deployment, host, chosen, inventory):
     nodes = deployment["nodes"]
     if not chosen and len(nodes) > 1:
         hosts = ", ".join(node["host"] for node in nodes)
         raise Wrong(
-            f"[VAR_MISSING] app_env_primary: is missing, and each server of {name} stands alone; write one of {hosts}"
+            f"[VAR_MISSING] app_env_primary: is required because {name} has several standalone servers; "
+            f"set it to one of {hosts}"
         )
-    node = _chosen(name, nodes, chosen or nodes[0]["host"])
-    return _of_one(_seen_from(host, node, inventory), inventory), []
+    node = _select_node(name, nodes, chosen or nodes[0]["host"])
+    return _build_server_values(_resolve_reachable_address(host, node, inventory), inventory), []
 
 
-def _replication(name, deployment, _host, chosen, inventory):
+def _build_replication_values(name, deployment, _host, chosen, inventory):
     nodes = deployment["nodes"]
-    node = _chosen(name, nodes, chosen or deployment["initial_primary"])
+    node = _select_node(name, nodes, chosen or deployment["initial_primary"])
     others = [other for other in nodes if other != node]
-    values = {**_of_one(node, inventory), "REDIS_REPLICAS": ",".join(map(endpoint, others))}
+    values = {**_build_server_values(node, inventory), "REDIS_REPLICAS": ",".join(map(endpoint, others))}
     notes = [
-        f"REDIS_URL names {node['host']}, the primary of the inventory. After a switchover, write this file again with",
-        "app_env_primary. With redis_mode: sentinel the application finds the primary itself.",
+        f"REDIS_URL points to {node['host']}, the primary according to the inventory. After a switchover, regenerate",
+        "this file with app_env_primary. With redis_mode: sentinel, the application finds the primary automatically.",
     ]
     return values, notes
 
 
-def _sentinel(name, deployment, _host, chosen, inventory):
+def _build_sentinel_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise Wrong(
             f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
-            f"the Sentinels of {name} know the primary; leave it out"
+            f"the application finds the primary of {name} through Sentinel; remove this variable"
         )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
     endpoints = ",".join(map(endpoint, sentinels))
@@ -212,11 +221,11 @@ def _sentinel(name, deployment, _host, chosen, inventory):
     return values, []
 
 
-def _nodes(name, deployment, _host, chosen, inventory):
+def _build_cluster_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise Wrong(
             f"[APP_PRIMARY_NOT_APPLICABLE] {label_of('app_env_primary', chosen)}: "
-            f"the nodes of {name} know the primaries; leave it out"
+            f"the application finds the primaries of {name} through the cluster nodes; remove this variable"
         )
     nodes = deployment["nodes"]
     values = {
@@ -224,28 +233,28 @@ def _nodes(name, deployment, _host, chosen, inventory):
         "REDIS_PASSWORD": password(inventory, nodes[0], "redis_password"),
     }
     notes = [
-        "A client of Redis Cluster begins at one of REDIS_CLUSTER_NODES and finds the others by itself. One command or",
-        "transaction takes keys of one slot alone: those that belong together have a hash tag, as in cart:{7}:items.",
+        "A Redis Cluster client connects to any of REDIS_CLUSTER_NODES and discovers the other nodes. All keys of a",
+        "command or transaction must be in one slot, so give related keys a hash tag, as in cart:{7}:items.",
     ]
     return values, notes
 
 
-def _of_one(node, inventory):
+def _build_server_values(node, inventory):
     return {"REDIS_URL": f"redis://{endpoint(node)}/0", "REDIS_PASSWORD": password(inventory, node, "redis_password")}
 
 
-def _chosen(name, nodes, host):
+def _select_node(name, nodes, host):
     hosts = [node["host"] for node in nodes]
     if host in hosts:
         return nodes[hosts.index(host)]
     label = label_of("app_env_primary", host)
     raise Wrong(
-        f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; write one of {', '.join(hosts)}"
+        f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}"
     )
 
 
-def _seen_from(host, node, inventory):
-    """Return the server as the host reaches it: one that listens on its own machine alone serves only that."""
+def _resolve_reachable_address(host, node, inventory):
+    """Return the node with an address that `host` can reach. Raises InvalidVariables for a remote, loopback-only node."""
     bind = read(inventory, node["host"], "redis_bind", ["127.0.0.1"])
     local = [str(address).lstrip("-") for address in bind]
     if not all(is_loopback(address) for address in local):
@@ -254,6 +263,6 @@ def _seen_from(host, node, inventory):
         return {**node, "address": local[0]}
     label = f"{label_of('redis_bind', bind)} of {node['host']}"
     raise Wrong(
-        f"[APP_REDIS_LOOPBACK_ONLY] {label}: it listens on its own machine alone, which {host} is not; "
+        f"[APP_REDIS_LOOPBACK_ONLY] {label}: has only loopback addresses, which {host} cannot reach; "
         f"add {node['address']}"
     )

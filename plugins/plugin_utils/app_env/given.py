@@ -1,7 +1,7 @@
 """Determine which applications have received their .env file during a password rotation."""
 
-# The register of the role's last task, which a host reaches only after its file is written.
-LAST = "__app_env_restarted"
+# The registered result of the restart task, which a host reaches only after its file is written.
+RESTART_REGISTER = "__app_env_restarted"
 
 
 def check_delivery(inventory, deployments=None):
@@ -15,7 +15,7 @@ def check_delivery(inventory, deployments=None):
         # An application that names no deployment uses the only one.
         names = {"", *deployments}
         hosts = [host for host in hosts if (inventory[host]["app_env_deployment"] or "") in names]
-    results = {host: inventory.get_result(host, LAST) for host in hosts}
+    results = {host: inventory.get_result(host, RESTART_REGISTER) for host in hosts}
     return {
         "missing": [
             host for host, last in results.items() if not last or last.get("failed") or last.get("unreachable")

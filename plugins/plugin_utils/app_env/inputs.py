@@ -1,4 +1,4 @@
-"""Read the variables for an .env file from a hostvars.Inventory, and report unusable ones as Wrong."""
+"""Read the variables for an .env file from a hostvars.Inventory. Invalid values raise InvalidVariables."""
 
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
@@ -55,19 +55,19 @@ def describe_template_error(error):
     return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {str(error).splitlines()[0]}"
 
 
-def password(inventory, end, name, default=None):
-    value = read(inventory, end["host"], name, default)
+def password(inventory, server, name, default=None):
+    value = read(inventory, server["host"], name, default)
     problem = env.wrong_value(value)
     if problem:
-        raise Wrong(with_context(f"{label_of(name, value)} of {end['host']}", problem))
+        raise Wrong(with_context(f"{label_of(name, value)} of {server['host']}", problem))
     return value
 
 
-def endpoint(end):
-    return str(Endpoint(end["address"], end["port"]))
+def endpoint(server):
+    return str(Endpoint(server["address"], server["port"]))
 
 
 def label_of(name, *values):
     """Return the name of a variable, with its file and line if they are known."""
-    where = origin(*values)
-    return f"{name} ({where})" if ":" in where else name
+    location = origin(*values)
+    return f"{name} ({location})" if ":" in location else name

@@ -1,24 +1,24 @@
-"""What an application is given of the policy of its cache: times to live in its .env, and a file with the rest."""
+"""Export a deployment's cache policy to the application: TTLs for the .env file, key families as JSON."""
 
 import json
 
-# What the application has to know of a key family; how it is filled is nothing to it.
-_OF_FAMILY = ("description", "key", "type", "ttl", "jitter", "invalidated_by")
-_HEAD = "Written by Cistern from cache_families; then playbooks/app_env.yml."
+# The fields of a key family that the application needs. Cache warming settings are omitted.
+_EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_by")
+_HEADER = "Written by Cistern. To change it, edit cache_families and run playbooks/app_env.yml."
 
 
-def used(own, deployments, policies):
-    """Return the policy of the deployment that the application uses, {} where that is no cache."""
-    name = own["app_env_deployment"] or (list(deployments)[0] if len(deployments) == 1 else None)
+def used(variables, deployments, policies):
+    """Return the cache policy of the application's deployment, or {} if it has none."""
+    name = variables["app_env_deployment"] or (list(deployments)[0] if len(deployments) == 1 else None)
     return policies.get(name, {})
 
 
-def file(own, policy):
-    """Return ({CACHE_POLICY}, {path, content}) of the file beside the .env, both empty where there is no policy."""
+def file(variables, policy):
+    """Return ({CACHE_POLICY}, {path, content}) for the policy file. Both are empty without key families."""
     if not policy.get("families"):
         return {}, {}
-    families = {name: {key: family[key] for key in _OF_FAMILY} for name, family in policy["families"].items()}
-    content = {"_": _HEAD, "deployment": policy["deployment"], "events": policy["events"], "families": families}
-    # two applications may have their files in one folder, and different caches
-    path = f"{str(own['app_env_path']).rpartition('/')[0]}/{policy['deployment']}-policy.json"
+    families = {name: {key: family[key] for key in _EXPORTED_FIELDS} for name, family in policy["families"].items()}
+    content = {"_": _HEADER, "deployment": policy["deployment"], "events": policy["events"], "families": families}
+    # The name includes the deployment because applications with different caches may share a directory.
+    path = f"{str(variables['app_env_path']).rpartition('/')[0]}/{policy['deployment']}-policy.json"
     return {"CACHE_POLICY": path}, {"path": path, "content": json.dumps(content, indent=2, ensure_ascii=False) + "\n"}

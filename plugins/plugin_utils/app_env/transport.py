@@ -1,38 +1,41 @@
-"""How an application speaks to its Redis: by TLS as soon as the deployment offers that to clients of its kind."""
+"""Choose between plain text and TLS for an application. TLS is used as soon as its type of client can use it."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
 
-# Clients who are told by the server or the Sentinels where to go, are told of the plain port as long as there is one.
-DIRECT = (modes.SERVER, modes.PRIMARY)
+# Clients that connect to a fixed address. Sentinel and cluster clients are redirected to the plain-text port for as
+# long as the servers have one.
+DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
 
 
-# What it shows to servers that ask for a certificate.
+# The name of the application's client certificate.
 APPLICATION = "application"
 
 
 def reached(deployment):
-    """Return (the deployment by the doors that the application uses, whether these speak TLS)."""
+    """Return (the deployment with the ports that the application uses, whether these ports use TLS)."""
     level = deployment.get("tls", tls.OFF)
     if tls.links(level):
         return deployment, True
-    if level == tls.OFF or modes.of_deployment(deployment).client not in DIRECT:
+    if level == tls.OFF or modes.of_deployment(deployment).client not in DIRECT_CLIENTS:
         return deployment, False
-    return {**deployment, "nodes": [_by_other_door(node) for node in deployment["nodes"]]}, True
+    return {**deployment, "nodes": [_use_tls_port(node) for node in deployment["nodes"]]}, True
 
 
-def _by_other_door(node):
+def _use_tls_port(node):
     return {**node, "port": int(node["other"].rsplit(" ", 1)[1])}
 
 
-def authorities(deployment):
-    """Return the file with the CAs that the application trusts."""
+def format_ca_path(deployment):
+    """Return the path of the CA bundle that the application trusts."""
     return f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
 
 
 def encrypted(values, deployment):
-    """Return the keys of an .env for TLS: another scheme of the URL, and the CAs. Where these are, TLS is spoken."""
+    """Return the .env values with a rediss URL, the CA bundle and, if the servers accept one, a client certificate."""
     url = {"REDIS_URL": values["REDIS_URL"].replace("redis", "rediss", 1)} if "REDIS_URL" in values else {}
-    own = certificates.client(deployment["name"], APPLICATION) if deployment.get("clients", "no") != "no" else {}
-    shown = {f"REDIS_TLS_{name}": own[kind] for name, kind in (("CERT", "certificate"), ("KEY", "key")) if own}
-    return {**values, **url, "REDIS_TLS_CA": authorities(deployment), **shown}
+    client = certificates.client(deployment["name"], APPLICATION) if deployment.get("clients", "no") != "no" else {}
+    client_values = {
+        f"REDIS_TLS_{name}": client[kind] for name, kind in (("CERT", "certificate"), ("KEY", "key")) if client
+    }
+    return {**values, **url, "REDIS_TLS_CA": format_ca_path(deployment), **client_values}

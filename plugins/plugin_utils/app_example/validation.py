@@ -1,4 +1,4 @@
-"""What keeps hosts from running the example application; the role app_env judges the rest of their variables."""
+"""Validate the hosts that run the example application. The app_env role validates their other variables."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
     Wrong,
@@ -11,59 +11,61 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
 
-KEY = 16  # letters, as examples/chat/app/settings.py has it
-# What its unit does not see of the host: ProtectHome and PrivateTmp in templates/sandbox.j2.
-HIDDEN = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
+MIN_KEY_LENGTH = 16  # As required by examples/chat/app/settings.py.
+# ProtectHome and PrivateTmp in templates/sandbox.j2 hide these directories from the service.
+HIDDEN_DIRECTORIES = ("/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/")
 
 
 def errors(hosts, inventory):
     """Return the errors of the hosts that run the example. Identical errors are merged."""
-    found: dict = {}
-    for group, what in (("redis", "its cache"), ("citus_coordinator", "its database")):
+    hosts_by_error: dict = {}
+    for group, purpose in (("redis", "its cache"), ("citus_coordinator", "its database")):
         if not inventory.groups[group]:
-            found[f"[APP_GROUP_EMPTY] the group {group} has no host, and the example needs {what}"] = []
+            hosts_by_error[
+                f"[APP_GROUP_EMPTY] the group {group} has no hosts, but the example needs it for {purpose}"
+            ] = []
     for host in hosts:
         try:
-            sentences = list(_of(host, inventory))
-        except Wrong as wrong:
-            sentences = [*wrong.args]
-        for text in sentences:
-            found.setdefault(text, []).append(host)
+            messages = list(_validate_host(host, inventory))
+        except Wrong as error:
+            messages = [*error.args]
+        for text in messages:
+            hosts_by_error.setdefault(text, []).append(host)
     machines = [inventory.machine(host) for host in hosts]
     if len(machines) > len(set(machines)):
-        twice = [host for host, at in zip(hosts, machines, strict=True) if machines.count(at) > 1]
+        duplicates = [host for host, machine in zip(hosts, machines, strict=True) if machines.count(machine) > 1]
         text = (
-            "[APP_EXAMPLE_SHARED_MACHINE] app_example: these are one machine, which runs the example once; "
-            "write it for one of them"
+            "[APP_EXAMPLE_SHARED_MACHINE] app_example: these hosts share a machine, which can run the example "
+            "only once; enable it for one of them"
         )
-        found[text] = twice
-    return [f"{text} [{', '.join(names)}]" if names else text for text, names in found.items()]
+        hosts_by_error[text] = duplicates
+    return [f"{text} [{', '.join(names)}]" if names else text for text, names in hosts_by_error.items()]
 
 
-def _of(host, inventory):
-    own = read_own(inventory, host)
-    if own["app_env_owner"] in ("root", 0):
-        where = label_of("app_env_owner", own["app_env_owner"])
+def _validate_host(host, inventory):
+    variables = read_own(inventory, host)
+    if variables["app_env_owner"] in ("root", 0):
+        label = label_of("app_env_owner", variables["app_env_owner"])
         yield (
-            f"[APP_EXAMPLE_ROOT_OWNER] {where}: write a user of its own, such as chat; it does not run as root, "
-            "and makes the user"
+            f"[APP_EXAMPLE_ROOT_OWNER] {label}: the example must not run as root; set a dedicated user such as chat, "
+            "which the role creates"
         )
-    if not str(own["app_env_path"]).endswith("/.env"):
-        where = label_of("app_env_path", own["app_env_path"])
-        yield f"[APP_EXAMPLE_ENV_MISNAMED] {where}: must end with /.env, which the example looks for"
-    if normal(str(own["app_env_path"])).startswith(HIDDEN):
-        where = label_of("app_env_path", own["app_env_path"])
+    if not str(variables["app_env_path"]).endswith("/.env"):
+        label = label_of("app_env_path", variables["app_env_path"])
+        yield f"[APP_EXAMPLE_ENV_MISNAMED] {label}: must end with /.env, because the example reads only that file name"
+    if normal(str(variables["app_env_path"])).startswith(HIDDEN_DIRECTORIES):
+        label = label_of("app_env_path", variables["app_env_path"])
         yield (
-            f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {where}: the unit of the example sees neither homes nor /tmp; "
-            "write another, such as /srv/app/.env"
+            f"[APP_EXAMPLE_ENV_OUTSIDE_SANDBOX] {label}: the example's service cannot read home or temporary "
+            "directories; use a path such as /srv/app/.env"
         )
-    settings, broken = read_settings(inventory, host)
+    settings, template_errors = read_settings(inventory, host)
     settings = settings if isinstance(settings, dict) else {}
-    if "SESSION_KEY" not in broken and len(str(settings.get("SESSION_KEY") or "")) < KEY:
-        where = label_of("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
+    if "SESSION_KEY" not in template_errors and len(str(settings.get("SESSION_KEY") or "")) < MIN_KEY_LENGTH:
+        label = label_of("SESSION_KEY in app_env", settings.get("SESSION_KEY"))
         yield (
-            f"[APP_SESSION_KEY_TOO_SHORT] {where}: write {KEY} letters or more, in a vault; "
-            "tokens are signed with it, on each host with the same"
+            f"[APP_SESSION_KEY_TOO_SHORT] {label}: must have at least {MIN_KEY_LENGTH} characters. "
+            "It signs session tokens, so use the same value on all hosts and store it in Ansible Vault"
         )
     yield from find_unknown(inventory[host], "app_example")
     port = read(inventory, host, "app_example_port")

@@ -1,8 +1,10 @@
-"""The case before the doctor: what should be, what the hosts reported, and how a finding reads. Pure.
+"""The input of the doctor's checks, and helpers that format findings and remedies. Pure.
 
-`want` is {inventory, hosts, deployments, sentinels, cluster, limits}: a host is {machine, redis, sentinel, app, citus}
-as far as it has them. `evidence` is {host: what doctor_probe reported}, or {host: {state, why}} of a silent one,
-`state` being unreachable or failed. A host that was not observed is in neither.
+`want` is {inventory, hosts, deployments, sentinels, cluster, limits}. Each entry of `hosts` has `machine` and, if the
+host has that component, `redis`, `sentinel`, `app` or `citus`.
+
+`evidence` is {host: result of doctor_probe}. If the probe did not run, the value is {state, why}, where `state` is
+"unreachable" or "failed". Hosts outside the play appear in neither.
 """
 
 import functools
@@ -19,7 +21,7 @@ SEVERITIES = ("critical", "warning", "note")
 
 
 class Finding(typing.NamedTuple):
-    """`evidence` is {name: text with its unit, or a list of lines}; `fix` is one command."""
+    """`evidence` is {label: a string or a list of lines}. `fix` is a shell command line that can be pasted."""
 
     id: str
     severity: str
@@ -32,34 +34,34 @@ class Finding(typing.NamedTuple):
 
 @functools.cache
 def catalogue():
-    """Return {id: {severity, part, means}}, with `warning_on_replica` where a lost replica is not critical."""
+    """Return {id: {severity, part, means}}. `warning_on_replica` marks findings that are only warnings on a replica."""
     return role_files.load(DATA)["__doctor_findings"]
 
 
 class Case:
-    """What is judged; the parts of the judgement share it."""
+    """The desired and observed state of all hosts, shared by the checks."""
 
     def __init__(self, want, evidence):
         self.want, self.evidence, self.limits = want, evidence, want["limits"]
 
-    def found(self, name, host, message, evidence=None, fix="", severity=""):
-        """Return a finding; its severity is that of the catalogue, unless the case makes another of it."""
+    def make_finding(self, name, host, message, evidence=None, fix="", severity=""):
+        """Return a Finding. `severity` overrides the default from findings.yml. Empty evidence is omitted."""
         deployment = (self.want["hosts"].get(host, {}).get("redis") or {}).get("deployment", "")
-        shown = {key: value for key, value in (evidence or {}).items() if value not in ("", None, [], {})}
-        usual = catalogue()[name]["severity"]
-        return Finding(name, severity or usual, host, deployment, message, shown, fix)
+        details = {key: value for key, value in (evidence or {}).items() if value not in ("", None, [], {})}
+        default_severity = catalogue()[name]["severity"]
+        return Finding(name, severity or default_severity, host, deployment, message, details, fix)
 
-    def having(self, part):
-        """Yield (host, what it should have, what it reported) of each host that reported a part."""
+    def iter_components(self, part):
+        """Yield (host, desired state, observed state) for each host that reported a component, such as "redis"."""
         for host, state in self.evidence.items():
             want = self.want["hosts"].get(host, {}).get(part)
             if want and part in state:
                 yield host, want, state[part]
 
-    def machines(self, *parts):
-        """Yield (host, the state of its machine) once for each machine.
+    def iter_machines(self, *parts):
+        """Yield (host, machine state) once per machine.
 
-        With `parts`, for the first of its hosts that has the first of these, or the next; without, for the first.
+        With `parts`, only hosts with one of these components count, and earlier components take precedence.
         """
         seen = set()
         for part in parts or (None,):
@@ -69,45 +71,45 @@ class Case:
                     seen.add(wanted["machine"])
                     yield host, state["machine"]
 
-    def reported(self, host, part):
-        """Return what a host reported of a part, None where it did not."""
+    def get_observed(self, host, part):
+        """Return the observed state of a host's component, or None."""
         return self.evidence.get(host, {}).get(part)
 
-    def serves(self, host, part):
-        """Whether a server answers on its own machine; None where nobody was asked."""
+    def is_responding(self, host, part):
+        """Whether a server responded to the probe on its own host. None if the host is outside the play."""
         if host not in self.evidence:
             return None
-        return bool((self.reported(host, part) or {}).get("answers"))
+        return bool((self.get_observed(host, part) or {}).get("answers"))
 
-    def play(self, name, *more, limit=""):
-        """Return the command of a playbook, for the controller; of one host where there is a limit."""
-        only = [f"--limit {word(limit)}"] if limit else []
-        return " ".join(["ansible-playbook", self.want["inventory"], f"playbooks/{name}.yml", *more, *only])
+    def format_playbook(self, name, *more, limit=""):
+        """Return an ansible-playbook command for the controller."""
+        limit_args = [f"--limit {quote_word(limit)}"] if limit else []
+        return " ".join(["ansible-playbook", self.want["inventory"], f"playbooks/{name}.yml", *more, *limit_args])
 
-    def converge(self, host, *more, part="redis"):
+    def format_converge(self, host, *more, part="redis"):
         """Return the command that converges a host with its peers. The data-safety guard must see all of them."""
         if part == "citus":
-            return self.play("citus", *more)
+            return self.format_playbook("citus", *more)
         hosts = [host]
         for deployment in self.want["deployments"].values():
             members = [each["host"] for each in deployment["nodes"] + deployment["sentinels"]]
             if host in members and modes.of_deployment(deployment).linked:
                 hosts += members
-        return self.play("redis", *more, limit=",".join(sorted(set(hosts))))
+        return self.format_playbook("redis", *more, limit=",".join(sorted(set(hosts))))
 
-    def drift(self, host):
-        return self.play("site", "--check --diff", limit=host)
+    def format_diff(self, host):
+        return self.format_playbook("site", "--check --diff", limit=host)
 
 
-def word(text):
-    """Return a text as the shell takes it for one word."""
+def quote_word(text):
+    """Quote a value as one shell word."""
     return shlex.quote(str(text))
 
 
-def knock(end):
-    """Return the command that tries an endpoint, `address:port` or `address port`; one of IPv6 may be in brackets."""
+def format_port_test(end):
+    """Return a command that tests a TCP connection to "address:port", "[address]:port" or "address port"."""
     address, port = split_endpoint(end)
-    return f"nc -vz {word(address)} {port}"
+    return f"nc -vz {quote_word(address)} {port}"
 
 
 def split_endpoint(endpoint):
@@ -115,28 +117,28 @@ def split_endpoint(endpoint):
     return address.strip("[]"), port
 
 
-def cli(server, *words):
-    """Return a redis-cli command for the host of a server, {addresses, port, options}.
+def format_redis_cli(server, *words):
+    """Return a redis-cli command to run on a server's host. `server` is {addresses, port, options}.
 
-    The password is in its environment (docs/troubleshooting.md).
+    The command reads the password from the environment (docs/troubleshooting.md).
     """
     options = server.get("options", [])
-    address_args = [] if "127.0.0.1" in server["addresses"] else [f"-h {word(server['addresses'][0])}"]
+    address_args = [] if "127.0.0.1" in server["addresses"] else [f"-h {quote_word(server['addresses'][0])}"]
     port_args = [f"-p {server['port']}"] if server["port"] != 6379 else []
     return " ".join(["redis-cli", *options, *address_args, *port_args, *words])
 
 
-def share_text(part, whole):
+def format_percent(part, whole):
     return f"{100 * part / whole:.1f} %" if whole else ""
 
 
-def seconds_text(seconds):
-    """Return a time with its unit."""
+def format_duration(seconds):
+    """Format a duration in seconds, minutes, hours or days."""
     for unit, size in (("days", 86400), ("h", 3600), ("min", 60)):
         if abs(seconds) >= 2 * size:
             return f"{seconds / size:.0f} {unit}"
     return f"{seconds:.1f} s"
 
 
-def hosts_text(names):
+def join_names(names):
     return ", ".join(names)

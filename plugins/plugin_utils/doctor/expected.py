@@ -1,4 +1,4 @@
-"""What the doctor looks for on a host: names, places and passwords, worked out from the inventory and the roles."""
+"""Derive the options of doctor_probe from the inventory: units, paths, addresses and passwords."""
 
 from ansible.errors import AnsibleError
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
@@ -17,10 +17,10 @@ def of_host(variables, topology):
     """Return the arguments of doctor_probe for a HostVariables. `topology` is {deployments, sentinels, cluster}."""
     host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
-        parts["redis"] = redis(variables, _by_tls(host, "nodes", topology))
+        parts["redis"] = redis(variables, _uses_tls(host, "nodes", topology))
         directories += [parts["redis"]["folder"], "/var/log/redis"]
     if host in topology["sentinels"]:
-        parts["sentinel"] = sentinel(variables, _by_tls(host, "sentinels", topology))
+        parts["sentinel"] = sentinel(variables, _uses_tls(host, "sentinels", topology))
     if host in groups["app"]:
         parts["app"] = application(host, variables.inventory, topology)
     if host in groups["citus"]:
@@ -29,13 +29,15 @@ def of_host(variables, topology):
     return {**parts, "folders": list(dict.fromkeys(directories or ["/"]))}
 
 
-def _by_tls(host, part, topology):
-    """Whether an instance or a Sentinel of the host speaks TLS to the others."""
-    of_host = [each for each in topology["deployments"].values() if host in [one["host"] for one in each[part]]]
-    return any(tls.links(each["tls"]) for each in of_host)
+def _uses_tls(host, part, topology):
+    """Whether the host's instance (`part` is "nodes") or Sentinel ("sentinels") connects to its peers with TLS."""
+    deployments = [
+        each for each in topology["deployments"].values() if host in [member["host"] for member in each[part]]
+    ]
+    return any(tls.links(each["tls"]) for each in deployments)
 
 
-def redis(variables, by_tls):
+def redis(variables, uses_tls):
     name = instance.service_name(variables["redis_instance"])
     directory = f"{trust.FOLDER}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
@@ -45,51 +47,51 @@ def redis(variables, by_tls):
         "log": variables["redis_log_file"],
         "folder": variables["redis_data_dir"],
         "addresses": addresses(variables["redis_bind"]),
-        "port": int(variables["redis_tls_port" if by_tls else "redis_port"]),
+        "port": int(variables["redis_tls_port" if uses_tls else "redis_port"]),
         "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.AUTHORITIES}"] if has_tls else [],
         "password": variables["redis_password"],
     }
 
 
-def sentinel(variables, by_tls):
+def sentinel(variables, uses_tls):
     return {
         "unit": instance.SENTINEL_UNIT,
         "conf": instance.SENTINEL_CONF,
         "log": variables["redis_sentinel_log_file"],
         "addresses": addresses(variables["redis_sentinel_bind"]),
-        "port": int(variables["redis_sentinel_tls_port" if by_tls else "redis_sentinel_port"]),
+        "port": int(variables["redis_sentinel_tls_port" if uses_tls else "redis_sentinel_port"]),
         "password": variables["redis_sentinel_password"],
     }
 
 
 def options(deployment, part, default_user):
-    """Return what redis-cli is told to reach an instance or a Sentinel of a deployment, beside address and port."""
+    """Return the TLS and user options of redis-cli for a deployment's instances or Sentinels."""
     authorities = f"{trust.FOLDER}/{deployment['name']}/{trust.AUTHORITIES}"
-    encrypted = ["--tls", "--cacert", authorities] if tls.links(deployment["tls"]) else []
-    if encrypted and deployment["clients"] != "no":
-        shown = certificates.client(deployment["name"])
-        encrypted += ["--cert", shown["certificate"], "--key", shown["key"]]
-    return encrypted + (["--user", redis_users.ADMIN] if part == "redis" and not default_user else [])
+    tls_options = ["--tls", "--cacert", authorities] if tls.links(deployment["tls"]) else []
+    if tls_options and deployment["clients"] != "no":
+        client = certificates.client(deployment["name"])
+        tls_options += ["--cert", client["certificate"], "--key", client["key"]]
+    return tls_options + (["--user", redis_users.ADMIN] if part == "redis" and not default_user else [])
 
 
 def addresses(bind):
-    """Return where to connect for where a server listens, the one that others use last."""
+    """Return the distinct addresses to connect to for a bind setting. Wildcards become loopback addresses."""
     return list(dict.fromkeys(map(connectable, bind if isinstance(bind, list) else [bind])))
 
 
 def application(host, inventory, topology):
-    """Return what the .env of a host should say; where the inventory cannot tell, only where it is."""
+    """Return {path, values, secrets} for a host's .env file. If its variables are invalid, only the path is set."""
     try:
         file = app_env.file(host, inventory, topology["deployments"], {}, topology["cluster"])
         values = {name: env.as_text(value) for name, value in file["values"].items()}
         path = file["path"]
     except (Wrong, AnsibleError):
         values, path = {}, inventory[host]["app_env_path"]
-    own = {name for name in values if name in app_env.COMPUTED}
+    computed = {name for name in values if name in app_env.COMPUTED}
     return {
         "path": path,
-        "values": {name: values[name] for name in own if not name.endswith(SECRET_KEYS)},
-        "secrets": {name: values[name] for name in own if name.endswith(SECRET_KEYS)},
+        "values": {name: values[name] for name in computed if not name.endswith(SECRET_KEYS)},
+        "secrets": {name: values[name] for name in computed if name.endswith(SECRET_KEYS)},
     }
 
 

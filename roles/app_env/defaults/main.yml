@@ -1,7 +1,7 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# The variables are documented in meta/argument_specs.yml.
 
-# the role has the name of its first variable, which has no other prefix
+# This variable has the same name as the role.
 app_env: {}  # noqa: var-naming[no-role-prefix]
 app_env_deployment: ''
 app_env_primary: ''

@@ -1,53 +1,53 @@
 ---
-# The one reference of the role's variables; docs/reference/app-env.md is generated from it (`make docs`).
+# `make docs` generates docs/reference/app-env.md from this file.
 argument_specs:
   main:
-    short_description: The application's .env
+    short_description: Write the application's .env file
     description:
-      - Writes, on a host of the group C(app), where its Redis and its database are, the passwords, and the settings of the application.
-      - Used by C(playbooks/app_env.yml), after Redis and Citus.
+      - Writes the Redis and Citus addresses, the passwords and the application's settings to an .env file on each host in the group C(app).
+      - C(playbooks/app_env.yml) applies this role. Provision Redis and Citus first.
     options:
       app_env:
         description:
-          - Keys in the application's own spelling, laid over the baseline; null takes one away. What is computed from the
-            deployment is refused.
+          - Additional keys and values for the file. They override the default keys, and null removes a key. Generated keys, such as
+            C(REDIS_URL), cannot be set.
         type: dict
         default: {}
       app_env_deployment:
-        description: Deployment of Redis that the application uses. Empty is the only one of the inventory, and refused where there are several.
+        description: The Redis deployment that the application uses. Required if the inventory has more than one.
         type: str
         default: ''
       app_env_primary:
         description:
-          - Inventory host that C(REDIS_URL) names. Empty is the primary of the inventory, or the only server; Sentinels
-            and the nodes of a cluster know the primary themselves, and it is refused there.
+          - The inventory host that C(REDIS_URL) points to. The default is the deployment's initial primary, or its only server.
+            Not allowed with Sentinel or Redis Cluster, where clients discover the primary.
         type: str
         default: ''
       app_env_redis_user:
         description:
-          - One of C(redis_users) of the deployment, as whom the application logs in. Empty is C(default), who may do everything.
+          - The ACL user in the deployment's C(redis_users) that the application logs in as. If empty, it uses C(default), which has all permissions.
         type: str
         default: ''
       app_env_path:
-        description: Where the file goes, as an absolute path. Its folder is made where it is missing.
+        description: Absolute path of the file. Its directory is created if necessary.
         type: str
         default: /srv/app/.env
       app_env_owner:
-        description: Name of the file's user, who exists on the host.
+        description: Owner of the file. The user must exist on the host.
         type: str
         default: root
       app_env_group:
-        description: Name of the file's group, which exists on the host.
+        description: Group of the file. The group must exist on the host.
         type: str
         default: root
       app_env_restart:
         description:
-          - How the application is told that its file has changed, a unit such as V(chat.service) or a command. It is run as root, without
-            a shell. Empty tells nobody.
+          - A systemd unit to restart, such as V(chat.service), or a command to run when the file changes. The command runs as root, without
+            a shell. If empty, the application is not restarted.
         type: str
         default: ''
       app_env_database_sslmode:
-        description: How the application verifies the database. With C(require) it does not, and gets no CA.
+        description: The C(sslmode) in C(DATABASE_URL). With C(require), the server's certificate is not verified and no CA certificate is installed.
         type: str
         choices: [require, verify-ca, verify-full]
         default: verify-full

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: app_env
   author: Cistern
-  description: The application's .env
+  description: Write the application's .env file
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

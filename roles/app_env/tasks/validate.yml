@@ -23,6 +23,6 @@
 - name: Validate the application's variables
   ansible.builtin.assert:
     that: __app_env_errors == []
-    fail_msg: "[APP_ENV_INVALID] The .env has errors. No host was touched.\n- {{ __app_env_errors | join('\n- ') }}"
+    fail_msg: "[APP_ENV_INVALID] The variables for the .env file have errors. No host was changed.\n- {{ __app_env_errors | join('\n- ') }}"
     quiet: true
   run_once: true

@@ -1,6 +1,6 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# The variables are documented in meta/argument_specs.yml.
 
-# the role has the name of its first variable, which has no other prefix
+# This variable has the same name as the role.
 app_example: false  # noqa: var-naming[no-role-prefix]
 app_example_port: 8000

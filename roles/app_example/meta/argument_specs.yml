@@ -1,18 +1,18 @@
 ---
-# The one reference of the role's variables; docs/reference/app-example.md is generated from it (`make docs`).
+# `make docs` generates docs/reference/app-example.md from this file.
 argument_specs:
   main:
-    short_description: The example application
+    short_description: Deploy the example application
     description:
-      - Runs C(examples/chat) on a host of the group C(app), as the user who owns its .env. That is written by the role C(app_env), whose
-        variables count here as well.
-      - Used by C(playbooks/app.yml), after Redis and Citus.
+      - Runs C(examples/chat) on each host in the group C(app), as the owner of the .env file. The C(app_env) role writes that file, so its
+        variables also apply.
+      - C(playbooks/app.yml) applies this role. Provision Redis and Citus first.
     options:
       app_example:
-        description: Whether the hosts of the group C(app) run the example. Without it C(playbooks/app.yml) touches no host.
+        description: Whether the hosts in the group C(app) run the example. If false, C(playbooks/app.yml) changes no host.
         type: bool
         default: false
       app_example_port:
-        description: Port of its page, on every address of the host.
+        description: The HTTP port. The application listens on all addresses of the host.
         type: int
         default: 8000

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: app_example
   author: Cistern
-  description: The example application, a chat on what Cistern provisions
+  description: Deploy an example chat application that uses Redis and Citus
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

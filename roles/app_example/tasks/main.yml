@@ -2,7 +2,7 @@
 - name: Validate the example's variables
   ansible.builtin.assert:
     that: __app_example_errors == []
-    fail_msg: "[APP_EXAMPLE_INVALID] The example application has errors. No host was touched.\n- {{ __app_example_errors | join('\n- ') }}"
+    fail_msg: "[APP_EXAMPLE_INVALID] The example application's variables have errors. No host was changed.\n- {{ __app_example_errors | join('\n- ') }}"
     quiet: true
   run_once: true
 

@@ -20,7 +20,7 @@ __app_example_libraries: |
   }
   "$(readlink -f "$(command -v python3)")" -m venv --clear venv
   venv/bin/pip install --quiet --disable-pip-version-check --require-hashes --no-deps --requirement requirements.lock || {
-    echo '[APP_PIP_INSTALL_FAILED] The libraries did not come. If this host does not reach PyPI, name a mirror as index-url in its /etc/pip.conf.' >&2
+    echo '[APP_PIP_INSTALL_FAILED] pip could not install the libraries. If this host cannot reach PyPI, set index-url in /etc/pip.conf to a mirror.' >&2
     exit 1
   }
   venv/bin/python -m compileall -q app

@@ -1,5 +1,5 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# The variables are documented in meta/argument_specs.yml.
 
 doctor_json: ''
 doctor_strict: false

@@ -1,25 +1,25 @@
 ---
-# The one reference of the role's variables; docs/reference/doctor.md is generated from it (`make docs`).
+# `make docs` generates docs/reference/doctor.md from this file.
 argument_specs:
   main:
-    short_description: What is wrong with the hosts of Redis, Sentinel, Citus and the application
+    short_description: Run health checks on Redis, Sentinel, Citus and application hosts
     description:
-      - Gathers evidence on every host in one exchange, and judges it on the controller, across all hosts.
-      - Used by C(playbooks/doctor.yml), which changes nothing.
+      - Collects the state of each host with one module call, then evaluates all hosts together on the controller.
+      - C(playbooks/doctor.yml) applies this role. It changes no host.
     options:
       doctor_json:
-        description: A file on the controller for the findings, as one JSON document. Empty writes none.
+        description: Path of a JSON file on the controller for the findings. If empty, no file is written.
         type: str
         default: ''
       doctor_strict:
-        description: Whether a warning fails the run, as a critical finding does.
+        description: Whether warnings also fail the run. Critical findings always do.
         type: bool
         default: false
       doctor_thresholds:
-        description: Where a value begins to be a finding; laid over those of the role, by name.
+        description: Overrides the default thresholds of the findings, by name.
         type: dict
         default: {}
       doctor_seconds:
-        description: How long a host may take to answer before it counts as one that does not.
+        description: Timeout in seconds for inspecting a host. A slower host is reported as not responding.
         type: int
         default: 45

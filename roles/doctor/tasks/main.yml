@@ -34,13 +34,13 @@
   cistern.core.doctor:
     thresholds: "{{ __doctor_thresholds | combine(doctor_thresholds) }}"
     json: "{{ doctor_json }}"
-  register: __doctor_judged
+  register: __doctor_report
   run_once: true
   check_mode: false
 
 - name: Fail on critical findings, or on warnings in strict mode
   ansible.builtin.assert:
-    that: __doctor_judged.counts.critical == 0 and not (doctor_strict | bool and __doctor_judged.counts.warning > 0)
-    fail_msg: "[DOCTOR_CHECK_FAILED] {{ __doctor_judged.summary }}"
+    that: __doctor_report.counts.critical == 0 and not (doctor_strict | bool and __doctor_report.counts.warning > 0)
+    fail_msg: "[DOCTOR_CHECK_FAILED] {{ __doctor_report.summary }}"
     quiet: true
   run_once: true

@@ -1,4 +1,4 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# The variables are documented in meta/argument_specs.yml.
 
 health_strict: false

@@ -1,5 +1,5 @@
 ---
-# The one reference of the role's variables; docs/reference/health.md is generated from it (`make docs`).
+# `make docs` generates docs/reference/health.md from this file.
 argument_specs:
   main:
     short_description: Report health problems at the end of a run

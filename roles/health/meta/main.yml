@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: health
   author: Cistern
-  description: What is not whole at the end of a run
+  description: Report health problems at the end of a run
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,5 +1,5 @@
 ---
-# What the hosts said of themselves in this run, as far as it is not well. No host is asked for it.
+# Evaluates the results of earlier tasks in this run. No host is contacted.
 
 - name: Report health problems
   cistern.core.health:

@@ -1,4 +1,4 @@
-"""The application's .env: what its readers make of it, what is in it, and which words refuse a wrong inventory."""
+"""The application's .env file: quoting, content and validation."""
 
 import datetime
 import json
@@ -22,29 +22,29 @@ from messages import Message, codes_in, messages_in, raises
 ROOT = Path(__file__).resolve().parents[3]
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
 
-# -- what is read back
+# Quoting
 
 
-def by_dotenv(path, keys):
+def read_with_dotenv(path, keys):
     found = dotenv.dotenv_values(path)
     return {key: found.get(key) for key in keys}
 
 
-def by_shell(shell):
+def make_shell_reader(shell):
     program = "import json, os, sys; print(json.dumps({key: os.environ.get(key) for key in sys.argv[1:]}))"
 
     def read(path, keys):
         script = f'set -eu; set -a; . "{path}"; set +a; exec "$0" -c "$@"'
         command = [shutil.which(shell), "-c", script, sys.executable, program, *keys]
-        surroundings = {"PATH": os.environ["PATH"], "HOME": "/home/of-the-test", "LC_ALL": "C.UTF-8"}
-        done = subprocess.run(command, capture_output=True, text=True, env=surroundings, check=False)
-        assert done.returncode == 0 and done.stderr == "", done.stderr
-        return json.loads(done.stdout)
+        environment = {"PATH": os.environ["PATH"], "HOME": "/home/of-the-test", "LC_ALL": "C.UTF-8"}
+        process = subprocess.run(command, capture_output=True, text=True, env=environment, check=False)
+        assert process.returncode == 0 and process.stderr == "", process.stderr
+        return json.loads(process.stdout)
 
     return read
 
 
-READERS = {"python-dotenv": by_dotenv, "dash": by_shell("dash"), "bash": by_shell("bash")}
+READERS = {"python-dotenv": read_with_dotenv, "dash": make_shell_reader("dash"), "bash": make_shell_reader("bash")}
 
 
 def read_back(reader, values, folder, lines=env.lines):
@@ -54,20 +54,20 @@ def read_back(reader, values, folder, lines=env.lines):
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_every_value_is_read_back(reader, tmp_path):
+def test_values_survive_a_round_trip(reader, tmp_path):
     found = read_back(reader, VALUES, tmp_path)
     assert {key: (value, found[key]) for key, value in VALUES.items() if found[key] != value} == {}
 
 
 @pytest.mark.parametrize("reader", READERS)
 @pytest.mark.parametrize("value", ["'", "'\\", "'$", "'`", "${A}"])
-def test_a_file_of_one_value_has_the_helpers_it_needs(reader, value, tmp_path):
+def test_defines_the_helper_variables_that_a_value_needs(reader, value, tmp_path):
     assert read_back(reader, {"ONE": value}, tmp_path) == {"ONE": value}
 
 
-# Ways of quoting that look right, and who sees that they are not.
+# Plausible but wrong quoting methods, and the readers that misread them.
 BROKEN = {
-    "none at all": (str, {"python-dotenv", "dash", "bash"}),
+    "no quotes": (str, {"python-dotenv", "dash", "bash"}),
     "single quotes": (lambda text: "'" + text.replace("'", "'\\''") + "'", {"python-dotenv"}),
     "single quotes, escaped": (
         lambda text: "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'",
@@ -77,13 +77,16 @@ BROKEN = {
         lambda text: '"' + "".join("\\" * (c in '"\\$`') + c for c in text) + '"',
         {"python-dotenv"},
     ),
-    "python-dotenv's": (lambda text: '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"', {"dash", "bash"}),
+    "python-dotenv's double quotes": (
+        lambda text: '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"',
+        {"dash", "bash"},
+    ),
 }
 
 
 @pytest.mark.parametrize("name", BROKEN)
-def test_a_broken_quoting_is_seen(name, tmp_path):
-    spell, seen_by = BROKEN[name]
+def test_round_trip_detects_wrong_quoting(name, tmp_path):
+    quote, failing_readers = BROKEN[name]
 
     def differs(reader):
         try:
@@ -91,52 +94,52 @@ def test_a_broken_quoting_is_seen(name, tmp_path):
                 key: value for key, value in VALUES.items() if value in ("it's", "'\\", "'$HOME", "${HOME}", "a b")
             }
             return (
-                read_back(reader, values, tmp_path, lambda _: [f"{k}={spell(v)}" for k, v in values.items()]) != values
+                read_back(reader, values, tmp_path, lambda _: [f"{k}={quote(v)}" for k, v in values.items()]) != values
             )
         except AssertionError:
             return True
 
-    assert seen_by <= {reader for reader in READERS if differs(reader)}
+    assert failing_readers <= {reader for reader in READERS if differs(reader)}
 
 
-def test_what_needs_no_quotes_has_none():
+def test_quotes_only_when_necessary():
     plain = {"A": "redis://10.0.0.1:6379/0", "B": 20, "C": True, "D": False, "E": 0.5}
     assert env.lines(plain) == ["A=redis://10.0.0.1:6379/0", "B=20", "C=true", "D=false", "E=0.5"]
     assert env.lines({"A": "a$b`"}) == ["A='a$b`'"]
 
 
-def test_a_backslash_at_the_end_is_kept_away_from_the_quote():
-    """python-dotenv 1.2.2 would take it for an escaped quote; the one that is installed here may not."""
+def test_separates_trailing_backslash_from_closing_quote():
+    """python-dotenv 1.2.2 misreads it as an escaped quote, even if the installed version does not."""
     assert env.lines({"A": "'\\"}) == ["CISTERN_END=''", 'A="\'\\\\${CISTERN_END}"']
 
 
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
-def test_what_cannot_be_written_is_refused_without_being_shown(value):
-    told = env.wrong_value(value)
-    assert codes_in(told) and repr(value) not in told
+def test_rejects_unsupported_values_without_printing_them(value):
+    error = env.wrong_value(value)
+    assert codes_in(error) and repr(value) not in error
     with pytest.raises(ValueError):
         env.lines({"A": value})
 
 
 @pytest.mark.parametrize("key", ["A", "_A", "a1", "PATH", "UIDS"])
-def test_names_that_are_taken(key):
+def test_accepts_valid_names(key):
     assert env.wrong_name(key) is None
 
 
 @pytest.mark.parametrize(
     "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_END"]
 )
-def test_names_that_are_refused(key):
+def test_rejects_invalid_names(key):
     assert env.wrong_name(key)
 
 
-def test_bash_refuses_what_belongs_to_it(tmp_path):
-    """The reason of the list: a file that sets one of these is not read to its end."""
+def test_bash_rejects_read_only_variables(tmp_path):
+    """This is why special shell variables are rejected: bash stops reading the file."""
     with pytest.raises(AssertionError, match="readonly"):
         read_back("bash", {"UID": "1", "ONE": "1"}, tmp_path)
 
 
-# -- what is in it
+# Content
 
 
 def inventory(mode="standalone", **own):
@@ -172,7 +175,7 @@ def values(*arguments):
     return build(*arguments)["values"]
 
 
-def refused(arguments):
+def collect_errors(arguments):
     host, *others = arguments
     with pytest.raises(env_file.Wrong) as wrong:
         build(host, *others)
@@ -180,7 +183,7 @@ def refused(arguments):
     return list(wrong.value.args)
 
 
-def test_standalone():
+def test_standalone_url_points_to_the_server():
     file = build(*inventory())
     url, password = "redis://10.0.0.1:6379/0", "it's sixteen letters"
     assert file.pop("values") == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
@@ -188,14 +191,14 @@ def test_standalone():
 
 
 @pytest.mark.parametrize("primary, url, replicas", [(None, "2", "13"), ("redis3", "3", "12")])
-def test_replication(primary, url, replicas):
+def test_replication_lists_primary_and_replicas(primary, url, replicas):
     file = build(*inventory("replication", app_env_primary=primary))
     assert file["values"]["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
     assert file["values"]["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
     assert "app_env_primary" in " ".join(file["notes"])
 
 
-def test_sentinel():
+def test_sentinel_mode_lists_all_sentinels():
     arguments = inventory("sentinel")
     ends = "10.0.0.1:26379,10.0.0.2:26379,10.0.0.3:26379"
     assert values(*arguments) == {
@@ -210,8 +213,8 @@ def test_sentinel():
     assert values(*arguments)["REDIS_SENTINEL_PASSWORD"] == "another one"
 
 
-def test_the_first_sentinel_says_the_password_of_all():
-    """Its own, else that of the Redis beside it, else that of the deployment."""
+def test_sentinel_password_comes_from_the_first_sentinel():
+    """The order is its redis_sentinel_password, its redis_password, then the deployment's redis_password."""
     arguments = inventory("sentinel")
     _host, hostvars, deployments, _baseline = arguments
     deployments["cache"]["sentinels"][0] = {"host": "watch1", "address": "10.0.0.8", "port": 26379}
@@ -225,44 +228,43 @@ def test_the_first_sentinel_says_the_password_of_all():
     assert values(*arguments)["REDIS_PASSWORD"] == "of the first"
 
 
-def test_cluster():
-    """Every node is named: a client begins at any that answers."""
+def test_cluster_mode_lists_all_nodes():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
     assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
     assert "cart:{7}:items" in " ".join(build(*arguments)["notes"])
-    assert refused(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
-    assert refused(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
+    assert collect_errors(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
+    assert collect_errors(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
 
 
-def test_the_application_is_a_user_of_its_own():
+def test_uses_the_applications_acl_user():
     arguments = inventory("sentinel", app_env_redis_user="cart")
     first = arguments[1]["redis1"]
-    assert refused(arguments) == [Message("APP_REDIS_USER_UNKNOWN", "cart", "redis_users", "redis1")]
+    assert collect_errors(arguments) == [Message("APP_REDIS_USER_UNKNOWN", "cart", "redis_users", "redis1")]
     first["redis_users"] = [{"name": "cart", "state": "absent"}, {"name": "card", "password": "of the cards"}]
-    assert refused(arguments) == [Message("APP_REDIS_USER_UNKNOWN", ["cart", "card"])]
+    assert collect_errors(arguments) == [Message("APP_REDIS_USER_UNKNOWN", ["cart", "card"])]
     first["redis_users"] = [{"name": "cart", "password": "of the cart"}]
-    assert refused(arguments) == [Message("APP_SENTINEL_PASSWORD_SHARED", "redis_sentinel_password")]
+    assert collect_errors(arguments) == [Message("APP_SENTINEL_PASSWORD_SHARED", "redis_sentinel_password")]
     first["redis_sentinel_password"] = "of the Sentinels"
     found = values(*arguments)
     assert (found["REDIS_USERNAME"], found["REDIS_PASSWORD"]) == ("cart", "of the cart")
     assert first["redis_password"] not in found.values()
 
 
-def test_who_is_known_by_a_certificate_has_no_password():
+def test_certificate_user_gets_no_password():
     arguments = inventory(app_env_redis_user="cart")
     host, hostvars, deployments, _baseline = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "rules": "+get"}]
-    assert refused(arguments) == [Message("APP_REDIS_USER_NO_CREDENTIALS", "cart")]
+    assert collect_errors(arguments) == [Message("APP_REDIS_USER_NO_CREDENTIALS", "cart")]
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
     file = build(*arguments)
-    # a client that has a name would send it, with an empty password
+    # With a user name, the client would send AUTH with an empty password.
     assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file["values"]}
     assert file["values"]["REDIS_TLS_CERT"].endswith("/application.crt")
     assert "REDIS_TLS_CERT" in file["notes"][-1] and "cart" in file["notes"][-1]
 
 
-def test_an_address_of_ipv6_is_in_brackets():
+def test_brackets_ipv6_addresses():
     arguments = inventory("sentinel")
     arguments[2]["cache"]["sentinels"][0]["address"] = "2001:db8::1"
     assert values(*arguments)["REDIS_SENTINELS"].startswith("[2001:db8::1]:26379,")
@@ -272,16 +274,16 @@ def test_an_address_of_ipv6_is_in_brackets():
 
 
 @pytest.mark.parametrize("bind", [None, ["127.0.0.1"], ["-::1", "localhost"]])
-def test_a_server_for_its_own_machine_serves_only_that(bind):
+def test_loopback_server_is_usable_only_from_its_own_machine(bind):
     arguments = inventory()
     arguments[1]["redis1"]["redis_bind"] = bind
-    [told] = refused(arguments)
-    assert told == Message("APP_REDIS_LOOPBACK_ONLY", "redis_bind", ["redis1", "app1", "10.0.0.1"])
+    [error] = collect_errors(arguments)
+    assert error == Message("APP_REDIS_LOOPBACK_ONLY", "redis_bind", ["redis1", "app1", "10.0.0.1"])
     arguments[1]["app1"]["ansible_host"] = "10.0.0.1"
     assert values(*arguments)["REDIS_URL"] in ("redis://127.0.0.1:6379/0", "redis://[::1]:6379/0")
 
 
-def test_settings_are_laid_over_the_baseline():
+def test_app_env_overrides_default_keys():
     own = {"CACHE_ENABLED": False, "CACHE_DEFAULT_TTL": None, "MORE": "x"}
     found = values(*inventory(app_env=own))
     assert list(found)[2:] == ["CACHE_ENABLED", "MORE"] and found["CACHE_ENABLED"] is False
@@ -291,20 +293,20 @@ def test_settings_are_laid_over_the_baseline():
 POLICIES = {"cache": {"ttls": {"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60}}}
 
 
-def test_times_to_live_are_those_of_the_policy():
+def test_exports_ttls_from_the_cache_policy():
     found = build(*inventory(), policies=POLICIES)["values"]
     assert (found["CACHE_USER_TTL"], found["CACHE_NEWS_TTL"]) == (900, 60)
     other = build(*inventory(), policies={"sessions": POLICIES["cache"]})["values"]
-    assert "CACHE_USER_TTL" not in other, "those of another deployment"
+    assert "CACHE_USER_TTL" not in other, "TTLs of another deployment must not be exported"
 
 
-def test_a_time_to_live_is_written_in_one_place():
+def test_rejects_policy_ttl_in_app_env():
     host, *others = inventory(app_env={"CACHE_USER_TTL": 5})
-    [told] = find_errors([host], *others, policies=POLICIES)
-    assert told == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
+    [error] = find_errors([host], *others, policies=POLICIES)
+    assert error == Message("APP_ENV_KEY_COMPUTED", "CACHE_USER_TTL", "app_env", "cache_ttls", "[app1]")
 
 
-def test_key_families_are_in_a_file_beside_it():
+def test_exports_key_families_to_a_policy_file():
     family = {"key": "news:{id}", "ttl": 60, "jitter": 0, "type": "string", "description": "", "invalidated_by": {}}
     warmed = {**family, "ttl_name": None, "warm": {"sql": "SELECT 1"}}
     policy = {"deployment": "cache", "ttls": {}, "events": {"a": ["id"]}, "families": {"news": warmed}}
@@ -312,9 +314,9 @@ def test_key_families_are_in_a_file_beside_it():
     assert file["values"]["CACHE_POLICY"] == file["policy"]["path"] == "/srv/app/cache-policy.json"
     content = json.loads(file["policy"]["content"])
     assert (content["deployment"], content["events"]) == ("cache", {"a": ["id"]})
-    assert content["families"] == {"news": family}, "how it is filled is nothing to the application"
-    [told] = refused(inventory(app_env={"CACHE_POLICY": "x"}))
-    assert told == Message("APP_ENV_KEY_COMPUTED", "CACHE_POLICY", "app_env", "cache_families")
+    assert content["families"] == {"news": family}, "cache warming settings must not be exported"
+    [error] = collect_errors(inventory(app_env={"CACHE_POLICY": "x"}))
+    assert error == Message("APP_ENV_KEY_COMPUTED", "CACHE_POLICY", "app_env", "cache_families")
 
 
 @pytest.mark.parametrize(
@@ -338,42 +340,42 @@ def test_key_families_are_in_a_file_beside_it():
     ],
 )
 def test_invalid_input_gives_one_error(own, expected):
-    [error] = refused(inventory(**own))
+    [error] = collect_errors(inventory(**own))
     assert error == expected and "secret" not in error
 
 
-def test_all_errors_are_told_at_once():
+def test_reports_all_errors_together():
     own = {"app_env": {"REDIS_URL": "x", "A-B": 1}, "app_env_deployment": "x", "app_env_path": "x", "app_env_user": "x"}
-    assert len(refused(inventory(**own))) == 5
+    assert len(collect_errors(inventory(**own))) == 5
 
 
-def test_a_deployment_has_to_be_chosen_where_there_are_several():
+def test_requires_app_env_deployment_with_several_deployments():
     arguments = inventory()
     arguments[2]["sessions"] = arguments[2]["cache"]
-    assert refused(arguments) == [Message("VAR_MISSING", "app_env_deployment", "cache, sessions")]
+    assert collect_errors(arguments) == [Message("VAR_MISSING", "app_env_deployment", "cache, sessions")]
 
 
-def test_a_server_has_to_be_chosen_where_each_stands_alone():
+def test_requires_app_env_primary_with_several_standalone_servers():
     arguments = inventory("replication")
     arguments[2]["cache"]["mode"] = "standalone"
-    [told] = refused(arguments)
-    assert told == Message("VAR_MISSING", "app_env_primary", "redis1, redis2, redis3")
+    [error] = collect_errors(arguments)
+    assert error == Message("VAR_MISSING", "app_env_primary", "redis1, redis2, redis3")
     arguments[1]["app1"]["app_env_primary"] = "redis3"
     assert values(*arguments)["REDIS_URL"] == "redis://10.0.0.3:6379/0"
 
 
-def test_sentinels_know_the_primary():
-    assert refused(inventory("sentinel", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
+def test_rejects_app_env_primary_with_sentinel():
+    assert collect_errors(inventory("sentinel", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
 
 
-def test_the_same_sentence_of_two_hosts_stands_once():
+def test_merges_identical_errors_of_several_hosts():
     _host, hostvars, *others = inventory(app_env_path="x")
     hostvars["app2"] = hostvars["app1"]
-    [told] = find_errors(["app1", "app2"], hostvars, *others)
-    assert told.endswith("[app1, app2]")
+    [error] = find_errors(["app1", "app2"], hostvars, *others)
+    assert error.endswith("[app1, app2]")
 
 
-def test_two_applications_of_a_machine_do_not_write_one_file():
+def test_rejects_two_applications_with_the_same_file():
     _host, hostvars, *others = inventory()
     hostvars["app1"]["ansible_host"] = "10.0.0.9"
     hostvars["app2"] = dict(hostvars["app1"])
@@ -383,24 +385,24 @@ def test_two_applications_of_a_machine_do_not_write_one_file():
 
 
 @pytest.mark.parametrize(("port", "same"), [(22, True), (23, False), (2222, False)])
-def test_a_machine_is_an_address_and_its_port(port, same):
-    """Where no port is written it is that of SSH."""
+def test_identifies_machine_by_address_and_ssh_port(port, same):
+    """The default port is 22."""
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "ansible_port": port}
     assert bool(find_errors(["app1", "app2"], hostvars, *others)) is same
 
 
-def test_two_files_of_a_machine_are_no_error():
+def test_accepts_different_files_on_one_machine():
     _host, hostvars, *others = inventory()
     hostvars["app2"] = {**hostvars["app1"], "app_env_path": "/srv/other/.env"}
     hostvars["app3"] = {**hostvars["app1"], "ansible_host": "10.0.0.8"}
     assert find_errors(["app1", "app2", "app3"], hostvars, *others) == []
     hostvars["app2"]["app_env_path"] = "/srv/./app/.env"
-    [told] = find_errors(["app1", "app2", "app3"], hostvars, *others)
-    assert told.endswith("[app1, app2]")
+    [error] = find_errors(["app1", "app2", "app3"], hostvars, *others)
+    assert error.endswith("[app1, app2]")
 
 
-# -- the playbook
+# Playbook
 
 
 def play(folder, groups, *options, name="app_env"):
@@ -408,10 +410,10 @@ def play(folder, groups, *options, name="app_env"):
     (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", folder / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
-    surroundings = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
+    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
     command.append(ROOT / "playbooks" / f"{name}.yml")
-    done = subprocess.run(command, cwd=ROOT, env=surroundings, capture_output=True, text=True, check=False)
-    return done.returncode, done.stdout + done.stderr
+    process = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    return process.returncode, process.stdout + process.stderr
 
 
 def groups(folder, **own):
@@ -427,7 +429,7 @@ def groups(folder, **own):
     }
 
 
-def test_the_file_is_written_once_and_shows_no_secret(tmp_path):
+def test_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
     wanted, path = groups(tmp_path, app_env={"TOKEN": "to ken"}), tmp_path / "srv/.env"
     code, output = play(tmp_path, wanted, "--check", "--diff")
     assert code == 0 and "changed=1" in output and not path.exists(), output
@@ -481,7 +483,7 @@ CLUSTER = {"coordinator": COORDINATOR, "nodes": [COORDINATOR], "database": "chat
         ("require", "?sslmode=require", ""),
     ],
 )
-def test_the_database(mode, options, ca):
+def test_builds_database_url(mode, options, ca):
     host, hostvars, deployments, baseline = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
     file = build(host, hostvars, deployments, baseline, CLUSTER)
@@ -491,22 +493,22 @@ def test_the_database(mode, options, ca):
     assert psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
 
 
-def test_a_database_alone():
+def test_works_with_citus_and_no_redis():
     host, hostvars, _deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
     values = build(host, hostvars, {}, baseline, CLUSTER)["values"]
     assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://chat_app:")
 
 
-def test_an_application_beside_a_node_is_refused():
-    """Seen on hosts: `connection requires a valid client certificate`."""
+def test_rejects_application_on_a_citus_machine():
+    """PostgreSQL would fail with `connection requires a valid client certificate`."""
     host, hostvars, deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
     with raises(env_file.Wrong, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
         build(host, hostvars, deployments, baseline, CLUSTER)
 
 
-def test_a_mode_without_tls_is_refused():
+def test_rejects_sslmode_that_allows_plain_text():
     host, hostvars, deployments, baseline = inventory(app_env_database_sslmode="prefer")
     with raises(
         env_file.Wrong, "VAR_INVALID_CHOICE", "app_env_database_sslmode", "require", "verify-ca", "verify-full"
@@ -514,7 +516,7 @@ def test_a_mode_without_tls_is_refused():
         build(host, hostvars, deployments, baseline, CLUSTER)
 
 
-def test_a_mistake_is_told_with_its_line_and_nothing_is_written(tmp_path):
+def test_reports_error_location_and_writes_nothing(tmp_path):
     code, output = play(tmp_path, groups(tmp_path, app_env={"REDIS_URL": "x", "A": "{{ nope }}"}))
     assert code != 0 and not (tmp_path / "srv").exists()
     assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in messages_in(output)
@@ -522,13 +524,13 @@ def test_a_mistake_is_told_with_its_line_and_nothing_is_written(tmp_path):
     assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in messages_in(output)
 
 
-def test_the_baseline_of_an_application_rides_out_a_failover():
-    """Who waits for a primary that is gone gets a timeout, and the new one at the next try."""
+def test_defaults_retry_on_timeout():
+    """After a failover, the first attempt times out and the retry reaches the new primary."""
     baseline = env_file.BASELINE
     assert baseline["REDIS_RETRY_ON_TIMEOUT"] is True and baseline["CACHE_ENABLED"] is True
 
 
-def test_the_baseline_of_an_application_is_the_guides():
+def test_default_keys_match_the_setup_guide():
     baseline = {"REDIS_MAX_CONNECTIONS": 20, "REDIS_RETRY_ON_TIMEOUT": True, "CACHE_ENABLED": True}
     assert baseline == env_file.BASELINE
 
@@ -537,19 +539,19 @@ def test_the_baseline_of_an_application_is_the_guides():
     ("results", "deployments", "missing", "restarted"),
     [
         ({"a": {"rc": 0}, "b": {"rc": 0}}, None, [], True),
-        # nobody restarts it, so it reads its file when it likes
+        # Without a restart, the application may not have read the file.
         ({"a": {"rc": 0}, "b": {"skipped": True}}, None, [], False),
-        # out of reach before, out of reach at the end, and with a restart that failed
+        # Unreachable earlier, unreachable at the end, and a failed restart.
         ({"a": {"rc": 0}, "b": None}, None, ["b"], False),
         ({"a": {"rc": 0}, "b": {"unreachable": True}}, None, ["b"], False),
         ({"a": {"rc": 0}, "b": {"rc": 1, "failed": True}}, None, ["b"], False),
-        # one that uses another deployment is nobody's to wait for
+        # Applications of other deployments are ignored.
         ({"a": {"rc": 0}, "b": None}, ["cache"], [], True),
         ({"a": None, "b": {"rc": 0}}, ["sessions"], [], True),
         ({}, None, [], False),
     ],
 )
-def test_who_has_got_the_new_password(results, deployments, missing, restarted):
+def test_tracks_which_applications_received_the_new_password(results, deployments, missing, restarted):
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
     variables = local_role.resolve("", "a", hosts, {"app": list(results)}, registers)

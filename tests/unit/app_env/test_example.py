@@ -1,4 +1,4 @@
-"""What keeps a host from running the example application, and what a release is."""
+"""Validation and release naming of the example application."""
 
 import local_role
 import pytest
@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.base import pro
 from messages import Message
 
 GROUPS = {"redis": ["cache1"], "citus_coordinator": ["db1"]}
-RIGHT = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY": "sixteen letters."}}
+VALID = {"app_example": "yes", "app_env_owner": "chat", "app_env": {"SESSION_KEY": "sixteen letters."}}
 
 
 def errors(names, hosts, groups):
@@ -30,7 +30,7 @@ def errors(names, hosts, groups):
     ],
 )
 def test_reports_each_error_once_for_all_hosts(own, error):
-    found = errors(["app1", "app2"], dict.fromkeys(("app1", "app2"), {**RIGHT, **own}), GROUPS)
+    found = errors(["app1", "app2"], dict.fromkeys(("app1", "app2"), {**VALID, **own}), GROUPS)
     if error is None:
         assert found == []
     else:
@@ -38,24 +38,24 @@ def test_reports_each_error_once_for_all_hosts(own, error):
         assert text == error and text.endswith(" [app1, app2]")
 
 
-def test_what_it_needs_is_there():
-    assert errors(["app1"], {"app1": RIGHT}, {}) == [
+def test_requires_redis_and_citus_hosts():
+    assert errors(["app1"], {"app1": VALID}, {}) == [
         Message("APP_GROUP_EMPTY", "redis"),
         Message("APP_GROUP_EMPTY", "citus_coordinator"),
     ]
 
 
-def test_other_applications_are_not_its_affair():
-    assert errors(["app1", "app2"], {"app1": RIGHT, "app2": {"app_example": "no"}}, GROUPS) == []
+def test_ignores_hosts_without_app_example():
+    assert errors(["app1", "app2"], {"app1": VALID, "app2": {"app_example": "no"}}, GROUPS) == []
 
 
-def test_a_machine_runs_it_once():
-    here = {**RIGHT, "ansible_host": "192.0.2.1"}
-    [text] = errors(["app1", "app2", "app3"], {"app1": here, "app2": here, "app3": RIGHT}, GROUPS)
+def test_rejects_two_examples_on_one_machine():
+    here = {**VALID, "ansible_host": "192.0.2.1"}
+    [text] = errors(["app1", "app2", "app3"], {"app1": here, "app2": here, "app3": VALID}, GROUPS)
     assert text == Message("APP_EXAMPLE_SHARED_MACHINE", "app_example") and text.endswith(" [app1, app2]")
 
 
-def test_a_release_is_named_after_what_is_in_it(tmp_path):
+def test_release_name_depends_on_its_content(tmp_path):
     (tmp_path / "app/__pycache__").mkdir(parents=True)
     (tmp_path / "app/main.py").write_text("one")
     (tmp_path / "app/__pycache__/main.pyc").write_bytes(b"\xff")

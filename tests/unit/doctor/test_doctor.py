@@ -1,9 +1,9 @@
-"""What the doctor finds: each file of cases/doctor/findings is one finding, with what makes it and what is just not it.
+"""The doctor's findings. Each file in cases/doctor/findings has a case that triggers one finding and a near miss.
 
-`fires` and `quiet` change `usual`, three instances in line with three Sentinels, a node of Citus and a host of the
-application, or for a finding `cluster-*` a Redis Cluster: `have` is laid over the evidence, `want` over what should be,
-and `gone` takes a key away. `findings` are all that come of it, as "host id", none where it is left out; `finding` has
-the arguments of doctor_evidence.assert_finding() for the finding that the file is named after.
+`fires` and `quiet` modify a healthy baseline: three instances with Sentinels, a Citus node and an application host, or
+a Redis Cluster for `cluster-*`. `have` overrides the observed state, `want` the desired state, and the value `gone`
+removes a key. `findings` lists all expected findings as "host id". `finding` has the arguments of
+doctor_evidence.assert_finding() for the finding that the file is named after.
 """
 
 import json
@@ -30,34 +30,33 @@ PAGE = ROOT / "docs/doctor.md"
 CASES = Cases("doctor/findings", "fires", "quiet")
 
 
-def of_case(path, part):
-    """Return (the findings, the evidence) of a part of a case."""
+def evaluate_case(path, part):
+    """Return (findings, evidence) for the "fires" or "quiet" part of a case file."""
     return judged(CASES.read(path)[part], doctor_cluster.usual if path.stem.startswith("cluster-") else usual)
 
 
 @pytest.mark.parametrize("base", [usual, doctor_cluster.usual], ids=["sentinels", "cluster"])
-def test_a_deployment_where_all_is_well_has_no_finding(base):
+def test_healthy_deployment_has_no_findings(base):
     assert judged({}, base)[0] == []
 
 
-def test_every_finding_has_its_case():
+def test_every_finding_has_a_case_file():
     assert {path.stem for path in CASES.paths} == set(doctor_case.catalogue()) and len(CASES) > 100
 
 
 @CASES.each
-def test_finding(path):
+def test_case_triggers_its_finding(path):
     case, name = CASES.read(path), path.stem
-    found, _evidence = of_case(path, "fires")
+    found, _evidence = evaluate_case(path, "fires")
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(case["fires"]["findings"])
-    [mine] = [each for each in found if each.id == name][:1]
-    assert mine.message and mine.fix
-    assert_finding(mine, **{"severity": doctor_case.catalogue()[name]["severity"], **case["fires"]["finding"]})
-    assert all(isinstance(value, (str, list)) for value in mine.evidence.values())
+    [finding] = [each for each in found if each.id == name][:1]
+    assert finding.message and finding.fix
+    assert_finding(finding, **{"severity": doctor_case.catalogue()[name]["severity"], **case["fires"]["finding"]})
+    assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
-def test_each_command_can_be_pasted():
-    """A shell takes it as it stands."""
-    offered = [each.fix for path in CASES.paths for each in of_case(path, "fires")[0]]
+def test_remedies_are_valid_shell_commands():
+    offered = [each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0]]
     subprocess.run(["sh", "-n"], input="\n".join(offered), text=True, check=True)
     assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
 
@@ -65,36 +64,39 @@ def test_each_command_can_be_pasted():
 def test_suggested_playbooks_tags_and_variables_exist():
     variables = {name for role in ("redis", "citus", "app_env") for name in role_files.options(role)}
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
-    commands = "\n".join(each.fix for path in CASES.paths for each in of_case(path, "fires")[0])
+    commands = "\n".join(each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0])
     assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))
     assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))
     assert set(re.findall(r" -e (\w+)=", commands)) <= variables - {"cistern_confirm", "redis_failover_force"}
 
 
-def test_a_command_takes_names_as_they_are():
+def test_remedies_quote_names_and_select_addresses():
     odd = "/srv/the app's; rm -rf x/.env"
     case = doctor_case.Case({"inventory": "-i inventories/staging", "limits": {}}, {})
-    assert shlex.split(case.play("app_env", limit="app 1")) == [
+    assert shlex.split(case.format_playbook("app_env", limit="app 1")) == [
         "ansible-playbook", "-i", "inventories/staging", "playbooks/app_env.yml", "--limit", "app 1",
     ]  # fmt: skip
-    assert shlex.split(f"chmod o= {doctor_case.word(odd)}")[-1] == odd
-    far = {"addresses": ["192.0.2.11", "fd00::1"], "port": 6380}
-    assert doctor_case.cli(far, "ping") == "redis-cli -h 192.0.2.11 -p 6380 ping"
-    assert doctor_case.cli({"addresses": ["192.0.2.11", "127.0.0.1"], "port": 6379}, "ping") == "redis-cli ping"
-    for end in ("fd00::1 6379", "[fd00::1]:6379"):
-        assert doctor_case.knock(end) == "nc -vz fd00::1 6379"
+    assert shlex.split(f"chmod o= {doctor_case.quote_word(odd)}")[-1] == odd
+    remote = {"addresses": ["192.0.2.11", "fd00::1"], "port": 6380}
+    assert doctor_case.format_redis_cli(remote, "ping") == "redis-cli -h 192.0.2.11 -p 6380 ping"
+    assert (
+        doctor_case.format_redis_cli({"addresses": ["192.0.2.11", "127.0.0.1"], "port": 6379}, "ping")
+        == "redis-cli ping"
+    )
+    for endpoint in ("fd00::1 6379", "[fd00::1]:6379"):
+        assert doctor_case.format_port_test(endpoint) == "nc -vz fd00::1 6379"
 
 
 @CASES.each
-def test_what_is_just_not_it_is_quiet(path):
+def test_near_miss_does_not_trigger_the_finding(path):
     quiet = CASES.read(path)["quiet"]
     assert quiet.get("have") or quiet.get("want")
-    found, _evidence = of_case(path, "quiet")
+    found, _evidence = evaluate_case(path, "quiet")
     assert path.stem not in [each.id for each in found]
     assert sorted(f"{each.host} {each.id}" for each in found) == sorted(quiet.get("findings", []))
 
 
-# -- how it is told
+# Report format
 
 
 def numbers_in(text):
@@ -172,16 +174,16 @@ def test_report_is_grouped_by_severity_and_by_host():
         (600 * 86400, "600 days"),
     ],
 )
-def test_a_time_has_the_unit_that_fits(seconds, text):
-    assert doctor_case.seconds_text(seconds) == text
+def test_formats_duration_with_a_suitable_unit(seconds, text):
+    assert doctor_case.format_duration(seconds) == text
 
 
-def test_numbers_have_their_words():
+def test_formats_counts_and_percentages():
     assert [count_text(number, "host") for number in (0, 1, 2)] == ["0 hosts", "1 host", "2 hosts"]
-    assert (doctor_case.share_text(1, 8), doctor_case.share_text(1, 0)) == ("12.5 %", "")
+    assert (doctor_case.format_percent(1, 8), doctor_case.format_percent(1, 0)) == ("12.5 %", "")
 
 
-def test_document_is_what_the_page_says():
+def test_json_keys_are_documented():
     found, evidence = judged(CASES.read("host-unreachable")["fires"])
     document = json.loads(json.dumps(doctor_report.document(found, evidence, "2026-01-01T00:00:00Z")))
     page = PAGE.read_text(encoding="utf-8")
@@ -189,27 +191,29 @@ def test_document_is_what_the_page_says():
     assert document["hosts"]["redis3"] == "unreachable" and document["counts"]["critical"] == 1
 
 
-def test_page_has_every_finding():
+def test_every_finding_is_documented():
     page = PAGE.read_text(encoding="utf-8")
     rows = [line.split("|") for line in page.splitlines() if line.startswith("| `")]
-    told = {row[1].strip(" `"): (row[2].strip(), row[3].strip().replace("`", "")) for row in rows if len(row) == 5}
+    documented = {
+        row[1].strip(" `"): (row[2].strip(), row[3].strip().replace("`", "")) for row in rows if len(row) == 5
+    }
     known = {
         name: (each["severity"] + "; warning on a replica" * ("warning_on_replica" in each), each["means"])
         for name, each in doctor_case.catalogue().items()
     }
-    assert told == known
+    assert documented == known
 
 
-def test_thresholds_of_the_page_are_those_of_the_role():
+def test_documented_thresholds_match_the_defaults():
     [block] = re.findall(r"```yaml\n(doctor_thresholds:.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
     assert yaml.safe_load(block)["doctor_thresholds"] == LIMITS
 
 
-# -- where a place makes a finding graver, or less
+# Severity and variables
 
 
 @pytest.mark.parametrize(
-    ("have", "says"),
+    ("have", "outcome"),
     [
         ({"machine": {"container": True, "kernel": {"vm.overcommit_memory": "0"}}}, ("kernel-overcommit", "note")),
         ({"redis": {"later": {"rejected_connections": 3}}}, ("clients-rejected", "critical")),
@@ -219,9 +223,9 @@ def test_thresholds_of_the_page_are_those_of_the_role():
         ),
     ],
 )
-def test_severity_follows_the_place(have, says):
+def test_severity_depends_on_context(have, outcome):
     [found] = judged({"have": {"redis1": have}})[0]
-    assert (found.id, found.severity) == says
+    assert (found.id, found.severity) == outcome
 
 
 @pytest.mark.parametrize(
@@ -239,7 +243,7 @@ def test_severity_follows_the_place(have, says):
         ({"doctor_stict": True}, ["VAR_UNKNOWN", "doctor_stict", "doctor_strict"]),
     ],
 )
-def test_variables_are_held_against_what_is_known(values, error):
+def test_validates_variables(values, error):
     host = doctor_variables.Host("redis1", values, {}, {})
     errors = doctor_variables.check([host, host], role_files.options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
@@ -255,14 +259,14 @@ def test_variables_are_held_against_what_is_known(values, error):
         (5, False, ["VAR_WRONG_TYPE", "doctor_json"]),
     ],
 )
-def test_the_folder_of_the_file_has_to_take_it(path, may_write, error, monkeypatch):
+def test_json_directory_must_be_writable(path, may_write, error, monkeypatch):
     monkeypatch.setattr(doctor_variables.os, "access", lambda *_words: may_write)
     host = doctor_variables.Host("redis1", {"doctor_json": path}, {}, {})
     errors = doctor_variables.check([host], role_files.options("doctor"), LIMITS)
     assert errors == expected([error] if error else [])
 
 
-def test_a_threshold_may_be_a_fraction():
+def test_accepts_fractional_thresholds():
     want, evidence = usual()
     want["limits"].update(replica_behind_mb=0.5, fragmentation_mb=0.5)
     doctor_judgement.judge(want, evidence)

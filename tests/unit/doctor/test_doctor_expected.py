@@ -25,11 +25,11 @@ def test_paths_and_unit_follow_the_instance_name():
         (["0.0.0.0", "127.0.0.1"], ["127.0.0.1"]),
     ],
 )
-def test_a_server_is_called_where_it_listens(bind, addresses):
+def test_derives_connection_addresses_from_bind(bind, addresses):
     assert expected.addresses(bind) == addresses
 
 
-def test_where_a_sentinel_is_comes_of_its_own_variables():
+def test_sentinel_options_come_from_sentinel_variables():
     found = expected.sentinel(variables(redis_sentinel_bind=["::"], redis_sentinel_password="sesame"), False)
     assert found == {
         "unit": "redis-sentinel.service",
@@ -41,7 +41,7 @@ def test_where_a_sentinel_is_comes_of_its_own_variables():
     }
 
 
-def test_what_a_node_has_is_called_after_its_version_and_its_cluster():
+def test_citus_paths_follow_the_version_and_cluster_name():
     mine = variables(postgresql_version="17", citus_cluster="main", citus_bind=["10.0.0.1"], citus_port=5433)
     assert expected.citus(mine) == {
         "unit": "postgresql@17-main.service",
@@ -55,36 +55,36 @@ def test_what_a_node_has_is_called_after_its_version_and_its_cluster():
     }
 
 
-def test_of_a_host_what_its_groups_have_is_looked_for():
-    def looked_for(sentinels=(), **groups):
+def test_probes_only_the_components_of_the_hosts_groups():
+    def list_components(sentinels=(), **groups):
         groups = {group: ["a"] for group in groups}
         topology = {"deployments": {}, "sentinels": sentinels, "cluster": {}}
         found = expected.of_host(variables(groups, redis_password="sesame"), topology)
         return [part for part in found if part != "folders"], found["folders"]
 
-    assert looked_for() == ([], ["/"])
-    assert looked_for(redis=True) == (["redis"], ["/var/lib/redis", "/var/log/redis"])
-    assert looked_for(["a"]) == (["sentinel"], ["/"])
-    assert looked_for(["b"], citus=True) == (["citus"], ["/var/lib/postgresql/17/citus"])
-    assert looked_for(app=True) == (["app"], ["/"])
+    assert list_components() == ([], ["/"])
+    assert list_components(redis=True) == (["redis"], ["/var/lib/redis", "/var/log/redis"])
+    assert list_components(["a"]) == (["sentinel"], ["/"])
+    assert list_components(["b"], citus=True) == (["citus"], ["/var/lib/postgresql/17/citus"])
+    assert list_components(app=True) == (["app"], ["/"])
 
 
-def test_of_the_env_of_an_application_the_computed_keys_are_expected(monkeypatch):
+def test_expects_only_generated_env_keys(monkeypatch):
     values = {
         "REDIS_URL": "redis://a",
         "REDIS_PASSWORD": "sesame",
         "DATABASE_URL": "postgresql://a",
         "LOG_LEVEL": "info",
     }
-    told = []
+    calls = []
 
     def file(*words):
-        told.append(words)
+        calls.append(words)
         return {"path": "/srv/app/.env", "values": values}
 
     monkeypatch.setattr(expected.app_env, "file", file)
     found = expected.application("a", {"a": {}}, {"deployments": {"cache": {}}, "cluster": {"nodes": []}})
-    assert told == [("a", {"a": {}}, {"cache": {}}, {}, {"nodes": []})]
+    assert calls == [("a", {"a": {}}, {"cache": {}}, {}, {"nodes": []})]
     assert found == {
         "path": "/srv/app/.env",
         "values": {"REDIS_URL": "redis://a"},
@@ -92,17 +92,17 @@ def test_of_the_env_of_an_application_the_computed_keys_are_expected(monkeypatch
     }
 
 
-@pytest.mark.parametrize(("says", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
-def test_of_an_env_that_the_inventory_cannot_tell_only_the_place_is_known(says, path, monkeypatch):
+@pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
+def test_expects_only_the_path_if_env_variables_are_invalid(host_vars, path, monkeypatch):
     def file(*_words):
         raise expected.Wrong("app_env_deployment is missing")
 
     monkeypatch.setattr(expected.app_env, "file", file)
-    found = expected.application("a", variables(**says).inventory, {"deployments": {}, "cluster": {}})
+    found = expected.application("a", variables(**host_vars).inventory, {"deployments": {}, "cluster": {}})
     assert found == {"path": path, "values": {}, "secrets": {}}
 
 
-def test_a_machine_is_its_address_and_its_port():
+def test_identifies_machine_by_address_and_ssh_port():
     hostvars = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1", "ansible_port": 2222}, "c": {}}
     doctor = model.Doctor(local_role.resolve("doctor", "a", hostvars))
     found = [doctor.describe_host(host)["machine"] for host in hostvars]

@@ -21,7 +21,7 @@ UNPROTECTED = {"protected-mode": "no"}
 NO_ENDPOINTS = {"127.0.0.1 6379": "gone", "192.0.2.11 6379": "gone"}
 NO_HITS = {"keyspace_hits": 100, "keyspace_misses": 1900}
 SOCKET = {"port": 6379, "pid": 100, "program": "redis-server"}
-STRANGER = {"port": 6379, "pid": 7, "program": "nc"}
+FOREIGN_SOCKET = {"port": 6379, "pid": 7, "program": "nc"}
 CORRUPTION = {"error": "Bad file format", "format": "aof", "file": "/data/appendonly.aof", "entries": []}
 CONF = "/etc/redis/redis.conf"
 
@@ -34,17 +34,17 @@ def unit(**state):
     return {"redis1": {"redis": {"unit": state}}}
 
 
-SILENT = {"connects": False, "why": "timed out", "login": "", "names": "gone"}
-ANSWERS = {"connects": True, "login": "accepted", "words": "", "ms": 0.3}
-SILENT_SENTINEL = {"answers": False, "login": "busy", "monitors": {"cache": "gone"}}
+TIMED_OUT = {"connects": False, "why": "timed out", "login": "", "names": "gone"}
+RESPONDING = {"connects": True, "login": "accepted", "words": "", "ms": 0.3}
+UNRESPONSIVE_SENTINEL = {"answers": False, "login": "busy", "monitors": {"cache": "gone"}}
 
 
-def sentinels_of_app(*says):
-    return {"watch1": {"app": {"sentinels": {f"192.0.2.1{n}:26379": each for n, each in enumerate(says, start=1)}}}}
+def sentinels_of_app(*states):
+    return {"watch1": {"app": {"sentinels": {f"192.0.2.1{n}:26379": each for n, each in enumerate(states, start=1)}}}}
 
 
-def monitors(hosts, **says):
-    return {host: {"sentinel": {"monitors": {"cache": says}}} for host in hosts}
+def monitors(hosts, **states):
+    return {host: {"sentinel": {"monitors": {"cache": states}}} for host in hosts}
 
 
 def kernel(container, **state):
@@ -55,7 +55,7 @@ def kernel(container, **state):
 @pytest.mark.parametrize(
     ("have", "name", "expected"),
     [
-        # a server that answers at none of the addresses where it should be
+        # The server responds at none of its inventory addresses.
         (
             {"redis1": {"redis": {"endpoints": NO_ENDPOINTS, "config": UNPROTECTED}}},
             "redis-protected-off",
@@ -93,7 +93,7 @@ def kernel(container, **state):
         ),
         ({"redis1": {"redis": {"installed": ""}}}, "redis-restart-pending", None),
         ({"redis1": {"redis": {"info": {"redis_version": "gone"}}}}, "redis-restart-pending", None),
-        # the ninth comes before the fifteenth
+        # Versions are compared numerically: 7.0.9 is older than 7.0.15.
         ({"redis1": version("7.0.9")}, "redis-versions-differ", {"host": "redis1", "message": ["cache", "redis1"]}),
         (
             {"redis1": version("7.0.16")},
@@ -107,7 +107,7 @@ def kernel(container, **state):
         ),
         # With --limit, the role of a stopped server is unknown.
         ({"redis1": "gone", "redis2": {"redis": STOPPED}}, "redis-stopped", {"severity": "critical"}),
-        # the unit of a server
+        # Unit states
         (
             unit(active="failed", sub="failed", log=[], journal=["no room"], result="exit-code"),
             "redis-failed",
@@ -135,14 +135,14 @@ def kernel(container, **state):
         ),
         (unit(restarts=1), "redis-restarted", {"evidence": [1]}),
         (unit(load="masked", enabled="disabled"), "redis-not-enabled", None),
-        # a port that somebody else has too, at another address
+        # Another program uses the same port on a different address.
         (
-            {"redis1": {"redis": {"sockets": [{**STRANGER, "address": "10.0.0.1"}, {**SOCKET, "address": "*"}]}}},
+            {"redis1": {"redis": {"sockets": [{**FOREIGN_SOCKET, "address": "10.0.0.1"}, {**SOCKET, "address": "*"}]}}},
             "redis-port-taken",
             None,
         ),
         (
-            {"redis1": {"redis": {"sockets": [{**STRANGER, "address": "192.0.2.11"}]}}},
+            {"redis1": {"redis": {"sockets": [{**FOREIGN_SOCKET, "address": "192.0.2.11"}]}}},
             "redis-port-taken",
             {"message": [6379], "evidence": [["nc", 7]]},
         ),
@@ -162,7 +162,7 @@ def kernel(container, **state):
             {"message": ["/etc/redis/redis.conf"], "evidence": ["No such file"]},
         ),
         ({"redis1": {"redis": {"file": {"mode": "0641"}}}}, "redis-conf-open", {"evidence": ["0641"]}),
-        # a container has the kernel of the machine that runs it
+        # A container uses its host's kernel.
         (kernel(True, overcommit="0"), "kernel-overcommit", {"fix": "sysctl vm.overcommit_memory=1"}),
         (
             kernel(False, overcommit="2"),
@@ -188,7 +188,7 @@ def kernel(container, **state):
             },
         ),
         ({"redis1": {"machine": {"kernel": {"net.core.somaxconn": "gone"}}}}, "kernel-somaxconn", None),
-        # a file system that tells no sizes
+        # The file system reports no sizes.
         (of_disk(total=0, free=0), "disk-full", None),
         (of_disk(total=0, free=0), "disk-low", None),
         ({"redis1": {"machine": {"clock": {"synchronized": None}}}}, "clock-unsynchronized", None),
@@ -198,14 +198,14 @@ def kernel(container, **state):
             "clock-differs",
             {"host": "redis2", "message": ["redis1"]},
         ),
-        # memory
+        # Memory
         (of_redis(maxmemory=1000, used_memory=900), "memory-at-limit", {"fix": "redis-cli config set maxmemory 64mb"}),
         # No limit that is above the usage fits the machine.
         (of_redis(maxmemory=0, used_memory=3 << 30), "memory-unlimited", {"fix": "redis-cli --bigkeys"}),
         (of_redis(maxmemory=5 << 30, used_memory=3 << 30), "memory-over-machine", {"fix": "redis-cli --bigkeys"}),
         (of_redis1(later={"evicted_keys": 1}, seconds=0.5), "memory-evicting", {"evidence": [[1, "0.5 s", 1]]}),
         (of_redis(db0="keys=100"), "keys-without-ttl", {"severity": "note", "evidence": [100, [100, "100.0 %"]]}),
-        # what clients wait for
+        # Performance
         (of_redis1(config={"maxclients": "gone"}), "clients-near-limit", None),
         (
             of_redis1(config={"maxclients": "gone"}, later={"maxclients": 20}),
@@ -249,7 +249,7 @@ def kernel(container, **state):
             "hit-rate-low",
             {"evidence_count": 5},
         ),
-        # what lies on disk
+        # Persistence
         (of_redis1(may_write=False, config={"save": "", "appendonly": "yes"}), "disk-not-writable", {"host": "redis1"}),
         (of_redis1(may_write=False, config={"save": "900 1"}), "disk-not-writable", {"host": "redis1"}),
         (of_redis1(may_write=False, config="gone"), "disk-not-writable", {"host": "redis1"}),
@@ -265,7 +265,7 @@ def kernel(container, **state):
             )
             for config in ({"save": ""}, {"stop-writes-on-bgsave-error": "no"})
         ),
-        # replicas
+        # Replication
         (
             {"redis1": {"redis": {"later": {"min_slaves_good_slaves": 1}, "config": {"min-replicas-to-write": "2"}}}},
             "replication-min-replicas",
@@ -307,7 +307,7 @@ def kernel(container, **state):
             "replication-lag",
             {"evidence": ["0 B", "60 s"]},
         ),
-        # the application
+        # Application
         ({"watch1": {"app": {"unreadable": True}}}, "env-unreadable", {"evidence_count": 0}),
         ({"watch1": {"app": {"mode": "0601"}}}, "env-open", {"fix": "chmod o= /srv/app/.env"}),
         (
@@ -326,19 +326,19 @@ def kernel(container, **state):
             None,
         ),
         (
-            sentinels_of_app(SILENT, {"names": ""}, {"names": "gone"}),
+            sentinels_of_app(TIMED_OUT, {"names": ""}, {"names": "gone"}),
             "env-sentinel-master",
             {"evidence": [["REDIS_SENTINEL_MASTER", "cache"]]},
         ),
         (sentinels_of_app({"names": ""}, {"names": ""}), "env-sentinel-master", None),
-        (sentinels_of_app(SILENT, SILENT, SILENT), "env-sentinel-master", None),
+        (sentinels_of_app(TIMED_OUT, TIMED_OUT, TIMED_OUT), "env-sentinel-master", None),
         (
-            sentinels_of_app(SILENT, SILENT),
+            sentinels_of_app(TIMED_OUT, TIMED_OUT),
             "env-sentinel-unreachable",
             {"message": ["192.0.2.11:26379", "192.0.2.12:26379"], "fix": "nc -vz 192.0.2.11 26379"},
         ),
         (
-            {"watch1": {"app": {"kind": "server", **sentinels_of_app(SILENT)["watch1"]["app"]}}},
+            {"watch1": {"app": {"kind": "server", **sentinels_of_app(TIMED_OUT)["watch1"]["app"]}}},
             "env-sentinel-unreachable",
             None,
         ),
@@ -351,7 +351,7 @@ def kernel(container, **state):
             "env-redis-unreachable",
             {"message": ["192.0.2.99 6380"], "fix": "nc -vz 192.0.2.99 6380"},
         ),
-        # a replica that is stopped is a finding of its own
+        # A stopped replica has its own finding.
         (
             {"redis1": {"redis": STOPPED}, "watch1": {"app": {"replicas": {"192.0.2.11:6379": REFUSES}}}},
             "env-replica-unreachable",
@@ -373,12 +373,12 @@ def kernel(container, **state):
             {"evidence": ["Connection refused"]},
         ),
         (
-            {"watch1": {"app": {"redis": {"192.0.2.99 6379": {**ANSWERS, "role": "slave"}}}}},
+            {"watch1": {"app": {"redis": {"192.0.2.99 6379": {**RESPONDING, "role": "slave"}}}}},
             "env-not-primary",
             {"fix": f"{PLAY}/app_env.yml", "evidence": ["replica"], "evidence_count": 1},
         ),
         (
-            {"redis1": "gone", "watch1": {"app": {"redis": {"192.0.2.12 6379": {**ANSWERS, "role": "slave"}}}}},
+            {"redis1": "gone", "watch1": {"app": {"redis": {"192.0.2.12 6379": {**RESPONDING, "role": "slave"}}}}},
             "env-not-primary",
             {"fix": f"{PLAY}/app_env.yml", "evidence": ["replica"], "evidence_count": 1},
         ),
@@ -388,11 +388,11 @@ def kernel(container, **state):
             {"fix": "ping -c 5 192.0.2.12", "evidence": [["192.0.2.12:26379", "61.5 ms"]]},
         ),
         (
-            {"watch1": {"app": {"replicas": {"192.0.2.13:6379": {**ANSWERS, "ms": 50}}}}},
+            {"watch1": {"app": {"replicas": {"192.0.2.13:6379": {**RESPONDING, "ms": 50}}}}},
             "env-connect-slow",
             {"fix": "ping -c 5 192.0.2.13", "evidence": [["192.0.2.13:6379", "50 ms"]]},
         ),
-        # the database
+        # Database
         ({"db1": {"citus": {"metadata": None}}}, "citus-node-unreachable", {"host": "db1"}),
         ({"db1": {"citus": {"nodes": None}}}, "citus-node-unreachable", {"host": "db1"}),
         ({"db1": {"citus": {"metadata": None, "unit": {"active": "inactive"}}}}, "citus-node-unreachable", None),
@@ -434,12 +434,16 @@ def kernel(container, **state):
             {"host": "redis1", "evidence": [[3, 3], 2, "NOQUORUM"]},
         ),
         (
-            {host: {"sentinel": SILENT_SENTINEL} for host in HOSTS},
+            {host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in HOSTS},
             "sentinel-no-quorum",
             {"host": "redis1", "evidence": [[0, 3]], "evidence_count": 2},
         ),
-        # of those that were not asked nobody knows
-        ({"redis1": "gone", **{host: {"sentinel": SILENT_SENTINEL} for host in HOSTS[1:]}}, "sentinel-no-quorum", None),
+        # The state of Sentinels outside --limit is unknown.
+        (
+            {"redis1": "gone", **{host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in HOSTS[1:]}},
+            "sentinel-no-quorum",
+            None,
+        ),
         (
             {"redis1": "gone", **monitors(HOSTS[1:], ckquorum=False)},
             "sentinel-no-quorum",
@@ -451,7 +455,7 @@ def kernel(container, **state):
             "sentinel-failover",
             {"host": "redis3", "fix": "redis-cli -p 26379 sentinel master cache"},
         ),
-        # what one that is cut off says of the primary, of others and of itself does not count
+        # The view of an isolated Sentinel is ignored.
         (
             monitors(("redis3",), ckquorum=False, primary="192.0.2.12 6379", replicas={"192.0.2.99 6379": ["slave"]}),
             "sentinel-disagree",
@@ -472,7 +476,7 @@ def kernel(container, **state):
             "sentinel-replica-down",
             {"message": ["redis2", "redis3"]},
         ),
-        # one that refuses a password, or does not take connections everywhere, says so itself
+        # A replica that rejects the password or does not listen has its own finding.
         (
             {
                 **monitors(("redis1",), replicas={"192.0.2.12 6379": ["slave", "s_down"]}),

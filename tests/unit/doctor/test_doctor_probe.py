@@ -1,4 +1,4 @@
-"""What the doctor's probe reads: an .env as an application does, replies, logs without secrets."""
+"""The doctor's probe: .env files, server replies, logs and machine state."""
 
 import io
 import socket
@@ -25,7 +25,7 @@ def read_by_dotenv(text):
     return {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
 
 
-def test_what_is_written_is_read_back():
+def test_parses_files_written_by_the_role():
     read, wrong = doctor_dotenv.parse("\n".join(["# a comment", *env.lines(VALUES), ""]))
     assert wrong == []
     assert {key: read[key] for key in VALUES} == {key: env.as_text(value) for key, value in VALUES.items()}
@@ -43,14 +43,14 @@ def test_what_is_written_is_read_back():
         "A=redis://h:6379/0\r\nB=2\r\n",
     ],
 )
-def test_files_by_hand_are_read_as_python_dotenv_does(text):
+def test_parses_hand_written_files_like_python_dotenv(text):
     assert doctor_dotenv.parse(text) == (read_by_dotenv(text), [])
 
 
 @pytest.mark.parametrize(
     ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
 )
-def test_lines_that_are_none_are_told(text, wrong):
+def test_reports_invalid_line_numbers(text, wrong):
     assert doctor_dotenv.parse(text)[1] == wrong
 
 
@@ -61,32 +61,32 @@ def test_reports_only_the_file_mode_without_python_dotenv(tmp_path, monkeypatch)
     assert result == {"exists": True, "mode": "0600", "missing_package": "python3-dotenv"}
 
 
-def test_a_url_is_told_without_its_secret():
-    assert doctor_app._without_secret("redis://me:secret@h:6379/0") == "redis://h:6379/0"
-    assert doctor_app._without_secret("redis://:se/cret@h:6379/0") == "redis://h:6379/0"
-    assert doctor_app._without_secret("redis://:se@cr/et@h:6379/0") == "redis://h:6379/0"
+def test_strips_credentials_from_urls():
+    assert doctor_app._strip_credentials("redis://me:secret@h:6379/0") == "redis://h:6379/0"
+    assert doctor_app._strip_credentials("redis://:se/cret@h:6379/0") == "redis://h:6379/0"
+    assert doctor_app._strip_credentials("redis://:se@cr/et@h:6379/0") == "redis://h:6379/0"
 
 
 @pytest.mark.parametrize(
     ("url", "same"),
     [
         ("postgresql://chat_app:x%20y@db1:5432/chat", True),
-        # of the two roles of an application the servers alone know which is in use
+        # Password rotation alternates between two roles.
         ("postgresql://chat_app_b:x%20y@db1:5432/chat", True),
         ("postgresql://chat_app_c:x%20y@db1:5432/chat", False),
         ("postgresql://chat_app_b:another@db1:5432/chat", False),
     ],
 )
-def test_the_role_of_a_database_is_either_of_two(url, same):
-    assert doctor_app._same("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
-    assert not doctor_app._same("REDIS_PASSWORD", "//a_b:", "//a:")
+def test_accepts_either_database_role(url, same):
+    assert doctor_app._is_expected_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
+    assert not doctor_app._is_expected_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
 
 # -- replies
 
 
 def answering(*replies, wait=0):
-    """A server on this machine that says what a test needs, and hangs after that."""
+    """Start a local server that sends these replies and then waits for `wait` seconds."""
     server = socket.create_server(("127.0.0.1", 0))
 
     def serve():
@@ -112,7 +112,7 @@ def answering(*replies, wait=0):
         (b"*2\r\n$1\r\na\r\n*1\r\n:1\r\n", ["a", [1]]),
     ],
 )
-def test_replies_are_read(reply, says):
+def test_parses_replies(reply, says):
     with doctor_resp.Connection(*answering(reply)) as connection:
         assert connection.call("ANY") == says
 
@@ -130,7 +130,7 @@ def test_replies_are_read(reply, says):
         ([b"+OK\r\n", b"-MASTERDOWN Link with MASTER is down\r\n"], "accepted"),
     ],
 )
-def test_login_is_told(replies, says):
+def test_classifies_login_replies(replies, says):
     with doctor_resp.Connection(*answering(*replies)) as connection:
         assert doctor_resp.login(connection, "secret")[0] == says
 
@@ -141,7 +141,7 @@ def test_incomplete_reply_times_out():
         connection.call("PING")
 
 
-def test_what_is_no_redis_is_told():
+def test_rejects_reply_in_another_protocol():
     with doctor_resp.Connection(*answering(b"HTTP/1.1 400\r\n")) as connection, pytest.raises(ConnectionError):
         connection.call("PING")
 
@@ -158,15 +158,15 @@ def test_invalid_database_url_does_not_leak_the_password(password, listener):
     assert result["why"] == Message("DOCTOR_DATABASE_URL_INVALID") and "cret" not in str(result)
 
 
-def test_tests_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
+def test_checks_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
     monkeypatch.setattr(doctor_postgres, "psycopg2", None)
     result = doctor_postgres.observe(f"postgresql://me:secret@{listener}/chat")
     assert (result["connects"], result["login"], result["missing_package"]) == (True, "", "python3-psycopg2")
 
 
-def test_a_database_that_is_not_there_is_told():
-    told = doctor_postgres.observe("postgresql://me:secret@127.0.0.1:1/chat")
-    assert not told["connects"] and told["why"] == "Connection refused" and "secret" not in str(told)
+def test_reports_unreachable_database():
+    result = doctor_postgres.observe("postgresql://me:secret@127.0.0.1:1/chat")
+    assert not result["connects"] and result["why"] == "Connection refused" and "secret" not in str(result)
 
 
 # -- logs and the machine
@@ -184,18 +184,18 @@ def test_a_database_that_is_not_there_is_told():
         ("Ready to accept connections", "Ready to accept connections"),
     ],
 )
-def test_logs_are_told_without_secrets(line, shown):
+def test_masks_secrets_in_logs(line, shown):
     assert logs.last(f"\n{line}\n") == [shown]
 
 
-def test_the_machine_is_read():
-    told = doctor_machine.observe(["/", "/of/nothing"])
-    assert told["memory"]["total"] > 0 and told["disks"]["/"]["total"] > 0
-    assert told["disks"]["/"]["exists"] and not told["disks"]["/of/nothing"]["exists"]
-    assert told["clock"]["synchronized"] in (True, False, None)
+def test_reads_memory_disks_and_clock():
+    state = doctor_machine.observe(["/", "/of/nothing"])
+    assert state["memory"]["total"] > 0 and state["disks"]["/"]["total"] > 0
+    assert state["disks"]["/"]["exists"] and not state["disks"]["/of/nothing"]["exists"]
+    assert state["clock"]["synchronized"] in (True, False, None)
 
 
-def test_who_may_write_is_told(tmp_path):
+def test_checks_directory_write_permission(tmp_path):
     tmp_path.chmod(0o700)
     assert doctor_machine.may_write(str(tmp_path), "nobody") is False
     tmp_path.chmod(0o777)
@@ -203,14 +203,14 @@ def test_who_may_write_is_told(tmp_path):
     assert doctor_machine.may_write("/of/nothing", "nobody") is None
 
 
-def test_an_application_of_a_cluster_may_begin_at_any_node(monkeypatch):
-    monkeypatch.setattr(doctor_app, "_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end})
-    found = doctor_app._reached({"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"})
+def test_cluster_client_may_start_at_a_replica(monkeypatch):
+    monkeypatch.setattr(doctor_app, "_probe_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end})
+    found = doctor_app._probe_redis({"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"})
     assert found["redis"]["2001:db8::1 6380"] == {"connects": True, "role": "", "end": ("2001:db8::1", 6380)}
     assert list(found["redis"]) == ["192.0.2.1 6379", "2001:db8::1 6380"]
 
 
-def test_the_user_of_an_application_may_ask_for_the_role_by_info_alone():
+def test_queries_role_with_info_if_role_command_is_denied():
     answers = {"INFO": "# Replication\r\nrole:slave\r\nmaster_host:192.0.2.1\r\n"}
-    assert doctor_app._role(types.SimpleNamespace(query=lambda name, *_more: answers.get(name))) == "slave"
-    assert doctor_app._role(types.SimpleNamespace(query=lambda *_words: None)) == ""
+    assert doctor_app._query_role(types.SimpleNamespace(query=lambda name, *_more: answers.get(name))) == "slave"
+    assert doctor_app._query_role(types.SimpleNamespace(query=lambda *_words: None)) == ""

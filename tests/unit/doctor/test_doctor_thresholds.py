@@ -1,4 +1,4 @@
-"""What the doctor finds of a value just at its threshold, and just not."""
+"""Boundary values: each finding appears at its threshold and not just short of it."""
 
 import pytest
 from doctor_evidence import judged, of_disk, of_redis, of_redis1, replica
@@ -17,7 +17,7 @@ def lookups(hits, misses):
 
 
 def cpu(before, after, seconds):
-    """Of both kinds of CPU time half."""
+    """Split the CPU time equally between system and user time."""
     names = ("used_cpu_sys", "used_cpu_user")
     return {
         "redis1": {
@@ -32,11 +32,11 @@ def certificate(seconds):
     return {"db1": {"citus": {"certificates": {"/etc/ssl/cistern-citus/node.crt": {"ends": 1000000 + seconds}}}}}
 
 
-def shown_certificate(seconds):
+def database_certificate(seconds):
     return {"watch1": {"app": {"database": {"ends": 1000000 + seconds}}}}
 
 
-DAYS = 30 * 86400
+THIRTY_DAYS = 30 * 86400
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ DAYS = 30 * 86400
         ),
         ("memory-evicting", of_redis1(later={"evicted_keys": 1}), of_redis1(later={"evicted_keys": 0})),
         ("memory-over-machine", of_redis(maxmemory=(4 << 30) + 1), of_redis(maxmemory=4 << 30)),
-        # both of it: what is lost, and what part of the whole that is
+        # Both the absolute overhead and the ratio must exceed their thresholds.
         ("memory-fragmented", memory(100, (200 << 20) + 1), memory(100, 200 << 20)),
         ("memory-fragmented", memory(400, (600 << 20) + 1), memory(400, 600 << 20)),
         ("keys-without-ttl", of_redis(db0="keys=100,expires=0"), of_redis(db0="keys=99,expires=0")),
@@ -91,11 +91,11 @@ DAYS = 30 * 86400
         ),
         ("replication-lag", replica(master_last_io_seconds_ago=16), replica(master_last_io_seconds_ago=15)),
         ("env-connect-slow", *({"watch1": {"app": {"redis": {"192.0.2.11 6379": {"ms": ms}}}}} for ms in (50, 49.9))),
-        ("certificate-ends", certificate(DAYS - 1), certificate(DAYS)),
+        ("certificate-ends", certificate(THIRTY_DAYS - 1), certificate(THIRTY_DAYS)),
         ("certificate-ends", certificate(1), certificate(0)),
         ("certificate-ended", certificate(0), certificate(1)),
-        ("env-database-certificate-ends", shown_certificate(DAYS - 1), shown_certificate(DAYS)),
-        ("env-database-certificate-ends", shown_certificate(1), shown_certificate(0)),
+        ("env-database-certificate-ends", database_certificate(THIRTY_DAYS - 1), database_certificate(THIRTY_DAYS)),
+        ("env-database-certificate-ends", database_certificate(1), database_certificate(0)),
         (
             "clock-differs",
             {"redis2": {"clock": {"least": 1.75, "most": 2}}},
@@ -103,6 +103,6 @@ DAYS = 30 * 86400
         ),
     ],
 )
-def test_a_value_at_its_threshold(name, fires, quiet):
-    for have, told in ((fires, True), (quiet, False)):
-        assert (name in [each.id for each in judged({"have": have})[0]]) is told
+def test_finding_starts_exactly_at_its_threshold(name, fires, quiet):
+    for have, is_expected in ((fires, True), (quiet, False)):
+        assert (name in [each.id for each in judged({"have": have})[0]]) is is_expected

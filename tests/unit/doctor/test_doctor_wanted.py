@@ -1,4 +1,4 @@
-"""What the doctor finds follows what should be: modes, machines that hosts share, who was asked."""
+"""Findings that depend on the desired state: Redis mode, shared machines and --limit."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
@@ -9,38 +9,48 @@ REPLICA = {
     "role": "slave", "master_host": "192.0.2.12", "master_port": 6379, "master_link_status": "up", "slave0": "gone",
     "slave1": "gone",
 }  # fmt: skip
-LEADS = {"role": "master", "min_slaves_good_slaves": 1}
-FOLLOWED = {**LEADS, "connected_slaves": 1}
-FORKS_BADLY = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
+PRIMARY = {"role": "master", "min_slaves_good_slaves": 1}
+PRIMARY_WITH_REPLICA = {**PRIMARY, "connected_slaves": 1}
+BAD_KERNEL_SETTINGS = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
 CONVERGE = f"{PLAY}/redis.yml --limit redis1,redis2,redis3"
 ONE_MACHINE = {"hosts": {host: {"machine": "192.0.2.11 22"} for host in HOSTS[:2]}}
 
 
-def mode_is(mode, **deployment):
+def with_mode(mode, **deployment):
     hosts = {host: {"redis": {"mode": mode}} for host in HOSTS}
     return {"deployments": {"cache": {"mode": mode, **deployment}}, "hosts": hosts}
 
 
 @pytest.mark.parametrize(
-    ("want", "have", "name", "told"),
+    ("want", "have", "name", "expected"),
     [
         (
-            mode_is("standalone"),
+            with_mode("standalone"),
             {"redis1": {"redis": {"installed": "7.0.16"}}},
             "redis-restart-pending",
             ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
         ),
-        (mode_is("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "replication-no-primary", None),
-        # a host with a Sentinel alone forks nothing
-        ({"hosts": {"watch1": {"sentinel": {}}}}, {"watch1": {"machine": FORKS_BADLY}}, "kernel-overcommit", None),
-        ({"hosts": {"watch1": {"sentinel": {}}}}, {"watch1": {"machine": FORKS_BADLY}}, "kernel-hugepages", None),
+        (with_mode("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "replication-no-primary", None),
+        # A Sentinel-only host never forks.
+        (
+            {"hosts": {"watch1": {"sentinel": {}}}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
+            "kernel-overcommit",
+            None,
+        ),
+        (
+            {"hosts": {"watch1": {"sentinel": {}}}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
+            "kernel-hugepages",
+            None,
+        ),
         (
             {"hosts": {"watch1": {"redis": {"deployment": "other"}}}},
-            {"watch1": {"machine": FORKS_BADLY}},
+            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
             "kernel-overcommit",
             ("watch1", f"{PLAY}/redis.yml --limit watch1"),
         ),
-        # two instances of one machine: each has room, both have none
+        # Two instances share a machine. Each limit fits, but their sum does not.
         (
             ONE_MACHINE,
             {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]},
@@ -60,47 +70,50 @@ def mode_is(mode, **deployment):
             "machine-memory-low",
             ("redis1", "ps -eo rss,pid,comm --sort=-rss | head"),
         ),
-        # who is primary, where no Sentinel says so
+        # No primary, with and without Sentinel.
         (
-            mode_is("replication", sentinels=[]),
+            with_mode("replication", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
             ("redis1", CONVERGE),
         ),
         (
-            mode_is("replication"),
+            with_mode("replication"),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
             ("redis1", CONVERGE),
         ),
         (
-            mode_is("sentinel", sentinels=[]),
+            with_mode("sentinel", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
             "replication-no-primary",
             ("redis1", CONVERGE),
         ),
         ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "replication-no-primary", None),
         ({}, dict.fromkeys(HOSTS, "gone"), "replication-no-primary", None),
-        # the one that nobody follows is the one too many; where each is followed, the first stays
+        # Split brain is reported on the primary without replicas, or on the second if both have replicas.
         (
-            mode_is("replication", sentinels=[]),
-            {"redis2": {"redis": {"later": LEADS}}},
+            with_mode("replication", sentinels=[]),
+            {"redis2": {"redis": {"later": PRIMARY}}},
             "replication-two-primaries",
             ("redis2", CONVERGE),
         ),
         (
-            mode_is("replication", sentinels=[]),
-            {"redis1": {"redis": {"later": {"connected_slaves": 0}}}, "redis2": {"redis": {"later": FOLLOWED}}},
+            with_mode("replication", sentinels=[]),
+            {
+                "redis1": {"redis": {"later": {"connected_slaves": 0}}},
+                "redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}},
+            },
             "replication-two-primaries",
             ("redis1", CONVERGE),
         ),
         (
-            mode_is("replication", sentinels=[]),
-            {"redis2": {"redis": {"later": FOLLOWED}}},
+            with_mode("replication", sentinels=[]),
+            {"redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}}},
             "replication-two-primaries",
             ("redis2", CONVERGE),
         ),
-        # a coordinator that is no host of the inventory
+        # The coordinator is not in the inventory.
         (
             {"cluster": {"coordinator": "gone"}},
             {"watch1": {"app": {"database": {"connects": False, "why": "timed out"}}}},
@@ -115,13 +128,13 @@ def mode_is(mode, **deployment):
         ),
     ],
 )
-def test_what_is_found_follows_what_should_be(want, have, name, told):
+def test_findings_depend_on_the_desired_state(want, have, name, expected):
     found = [each for each in judged({"want": want, "have": have})[0] if each.id == name]
-    assert [(each.host, each.fix) for each in found] == ([told] if told else [])
+    assert [(each.host, each.fix) for each in found] == ([expected] if expected else [])
 
 
 @pytest.mark.parametrize("mode", ["replication", "sentinel"])
-def test_where_no_sentinel_was_asked_none_is_missed(mode):
+def test_deployment_without_sentinels_has_no_sentinel_findings(mode):
     change = {"mode": mode, "sentinels": []}
     found = judged({"want": {"deployments": {"cache": change}}})[0]
     assert [each.id for each in found if each.id.startswith("sentinel-")] == []
@@ -136,7 +149,7 @@ def test_two_hosts_are_enough_to_compare_clocks():
     assert judged({"have": {"redis2": off, "redis1": {"clock": "gone"}, **rest}})[0] == []
 
 
-def test_every_folder_of_a_machine_is_judged_and_each_once():
+def test_checks_each_directory_once_per_machine():
     want, evidence = usual()
     want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
     for host, folders in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
@@ -155,7 +168,7 @@ def test_every_folder_of_a_machine_is_judged_and_each_once():
     ],
 )
 @pytest.mark.parametrize("part", ["app", "sentinel"])
-def test_a_machine_of_redis_is_judged_as_one_whichever_of_its_hosts_comes_first(part, have, found):
+def test_checks_redis_machine_even_if_another_host_on_it_comes_first(part, have, found):
     want, evidence = usual()
     evidence["redis1"] = deep_merge(evidence["redis1"], have)
     machine = evidence["redis1"]["machine"]

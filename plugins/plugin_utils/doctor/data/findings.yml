@@ -1,176 +1,176 @@
 ---
-# Everything that the doctor can find: how grave it is, the part of the guide's troubleshooting that it belongs to, and what it
-# means. docs/doctor.md has the same table, by test; each has case files in tests/unit/cases/doctor/findings.
+# The doctor's findings: default severity, troubleshooting topic (`part`) and description (`means`).
+# A test compares this list with docs/doctor.md. Each finding has a case file in tests/unit/cases/doctor/findings.
 __doctor_findings:
-  # -- hosts
+  # Hosts
   host-unreachable: {severity: critical, part: Hosts, means: Ansible cannot reach the host}
-  host-silent: {severity: critical, part: Hosts, means: "the host told nothing: no Python, no sudo, or not in time"}
-  machine-memory-low: {severity: warning, part: Hosts, means: hardly any memory of the machine is available}
-  memory-oom-kill: {severity: warning, part: Hosts, means: the kernel has killed a process for memory within a day}
+  host-silent: {severity: critical, part: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout"}
+  machine-memory-low: {severity: warning, part: Hosts, means: the machine is almost out of memory}
+  memory-oom-kill: {severity: warning, part: Hosts, means: the OOM killer has killed a process in the last 24 hours}
   kernel-overcommit: {severity: warning, part: Hosts, means: "vm.overcommit_memory is not 1; a note in a container"}
-  kernel-hugepages: {severity: warning, part: Hosts, means: "transparent huge pages are always on; a note in a container"}
+  kernel-hugepages: {severity: warning, part: Hosts, means: transparent huge pages are always enabled; a note in a container}
   kernel-somaxconn: {severity: warning, part: Hosts, means: "net.core.somaxconn is below tcp-backlog; a note in a container"}
-  clock-unsynchronized: {severity: warning, part: Hosts, means: nothing keeps the clock right}
+  clock-unsynchronized: {severity: warning, part: Hosts, means: the clock is not synchronized}
   clock-differs: {severity: warning, part: Hosts, means: the clocks of two hosts differ}
-  disk-full: {severity: critical, part: Hosts, means: a disk of data or logs has no room}
-  disk-low: {severity: warning, part: Hosts, means: a disk of data or logs fills up}
-  disk-files: {severity: critical, part: Hosts, means: a disk of data or logs takes no more files}
-  disk-read-only: {severity: critical, part: Hosts, means: a disk of data or logs is read-only}
+  disk-full: {severity: critical, part: Hosts, means: a data or log file system is full}
+  disk-low: {severity: warning, part: Hosts, means: a data or log file system is low on space}
+  disk-files: {severity: critical, part: Hosts, means: a data or log file system is almost out of inodes}
+  disk-read-only: {severity: critical, part: Hosts, means: a data or log file system is read-only}
 
-  # -- the guide's "Connection Refused"
+  # Connection refused
   redis-missing: {severity: critical, part: Connection refused, means: Redis is not installed, warning_on_replica: true}
   redis-failed: {severity: critical, part: Connection refused, means: the unit has failed, warning_on_replica: true}
   redis-stopped: {severity: critical, part: Connection refused, means: the unit is stopped, warning_on_replica: true}
   redis-start-blocked: {severity: critical, part: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
   redis-data-corrupt: {severity: critical, part: Connection refused, means: the server cannot load its RDB or AOF files, warning_on_replica: true}
-  redis-restarted: {severity: warning, part: Connection refused, means: it died and systemd started it again}
-  redis-not-enabled: {severity: warning, part: Connection refused, means: its unit does not start at boot}
+  redis-restarted: {severity: warning, part: Connection refused, means: systemd restarted the service after a failure}
+  redis-not-enabled: {severity: warning, part: Connection refused, means: the unit does not start at boot}
   redis-port-taken: {severity: critical, part: Connection refused, means: another program is using the port, warning_on_replica: true}
   redis-not-listening: {severity: critical, part: Connection refused, means: the server is not listening on an inventory address, warning_on_replica: true}
   redis-hangs: {severity: critical, part: Connection refused, means: the server accepts connections but does not respond, warning_on_replica: true}
   redis-busy: {severity: critical, part: Connection refused, means: a script is blocking the server, warning_on_replica: true}
   redis-loading: {severity: critical, part: Connection refused, means: the server is loading its data, warning_on_replica: true}
-  redis-protected: {severity: critical, part: Connection refused, means: protected mode refuses other machines}
+  redis-protected: {severity: critical, part: Connection refused, means: protected mode rejects remote clients}
   redis-protected-off: {severity: warning, part: Connection refused, means: protected-mode is off}
-  redis-conf-broken: {severity: critical, part: Connection refused, means: it would not start with its redis.conf}
-  redis-drift: {severity: note, part: Connection refused, means: the running server differs from its file}
-  redis-restart-pending: {severity: warning, part: Connection refused, means: an upgrade waits for a restart}
-  redis-versions-differ: {severity: warning, part: Connection refused, means: versions differ in a deployment}
-  redis-holes: {severity: warning, part: Connection refused, means: the installed package has holes that are known}
-  redis-security-offered: {severity: warning, part: Connection refused, means: there is a security update}
-  advisories-old: {severity: note, part: Connection refused, means: nobody has looked for new holes of Redis for long}
-  redis-upgrade-offered: {severity: note, part: Connection refused, means: there is a newer package}
+  redis-conf-broken: {severity: critical, part: Connection refused, means: redis.conf is unreadable or invalid}
+  redis-drift: {severity: note, part: Connection refused, means: the running configuration differs from redis.conf}
+  redis-restart-pending: {severity: warning, part: Connection refused, means: the server has not been restarted since an upgrade}
+  redis-versions-differ: {severity: warning, part: Connection refused, means: the instances of a deployment run different versions}
+  redis-holes: {severity: warning, part: Connection refused, means: the installed package has known vulnerabilities}
+  redis-security-offered: {severity: warning, part: Connection refused, means: a security update is available}
+  advisories-old: {severity: note, part: Connection refused, means: the collection's list of Redis vulnerabilities is outdated}
+  redis-upgrade-offered: {severity: note, part: Connection refused, means: a newer package is available}
 
-  # -- "Authentication Error"
-  redis-password-refused: {severity: critical, part: Authentication error, means: it refuses the password of the inventory}
-  redis-open: {severity: critical, part: Authentication error, means: it asks nobody for a password}
-  redis-conf-open: {severity: warning, part: Authentication error, means: everybody on the host may read redis.conf}
+  # Authentication
+  redis-password-refused: {severity: critical, part: Authentication error, means: the server rejects the inventory's password}
+  redis-open: {severity: critical, part: Authentication error, means: the server requires no password}
+  redis-conf-open: {severity: warning, part: Authentication error, means: redis.conf is accessible to all users}
 
-  # -- "Memory Issues" and "High Memory Usage"
+  # Memory
   memory-full: {severity: critical, part: Memory, means: writes fail because maxmemory is reached and no key can be evicted, warning_on_replica: true}
-  memory-near-limit: {severity: warning, part: Memory, means: nothing may be evicted and the memory fills up}
-  memory-at-limit: {severity: note, part: Memory, means: a cache is as full as it may be}
+  memory-near-limit: {severity: warning, part: Memory, means: memory use is close to maxmemory and no key can be evicted}
+  memory-at-limit: {severity: note, part: Memory, means: the cache is full and evicts keys as needed}
   memory-unlimited: {severity: warning, part: Memory, means: maxmemory is 0}
-  memory-over-machine: {severity: warning, part: Memory, means: maxmemory is more than the machine has}
-  memory-evicting: {severity: warning, part: Memory, means: keys are evicted between two looks a second apart}
-  memory-fragmented: {severity: warning, part: Memory, means: much memory is lost to fragmentation}
-  memory-swapped: {severity: warning, part: Memory, means: part of the server lies in swap}
-  keys-without-ttl: {severity: note, part: Memory, means: "many keys have no time to live; a warning where keys are not evicted"}
+  memory-over-machine: {severity: warning, part: Memory, means: maxmemory exceeds the machine's memory}
+  memory-evicting: {severity: warning, part: Memory, means: keys were evicted during a one-second sample}
+  memory-fragmented: {severity: warning, part: Memory, means: memory fragmentation is high}
+  memory-swapped: {severity: warning, part: Memory, means: part of the server's memory is swapped out}
+  keys-without-ttl: {severity: note, part: Memory, means: many keys have no TTL; a warning if the policy cannot evict them}
 
-  # -- persistence
+  # Persistence
   save-failed: {severity: critical, part: Persistence, means: "the last snapshot failed; a warning if writes continue", warning_on_replica: true}
   aof-failed: {severity: critical, part: Persistence, means: the AOF cannot be written, warning_on_replica: true}
-  aof-rewrite-failed: {severity: warning, part: Persistence, means: the last rewrite of the AOF failed}
-  fork-slow: {severity: warning, part: Persistence, means: the last fork held the server up}
-  disk-not-writable: {severity: critical, part: Persistence, means: the server may not write into the folder of its data}
+  aof-rewrite-failed: {severity: warning, part: Persistence, means: the last AOF rewrite failed}
+  fork-slow: {severity: warning, part: Persistence, means: the last fork blocked the server for a long time}
+  disk-not-writable: {severity: critical, part: Persistence, means: the server cannot write to its data directory}
 
-  # -- "Slow Cache Operations"
-  slow-commands: {severity: warning, part: Slow, means: the slow log has slow commands of the last hour}
-  latency-events: {severity: warning, part: Slow, means: the latency monitor has events of the last hour}
-  ping-slow: {severity: warning, part: Slow, means: PING is slow on the server's own host}
-  cpu-busy: {severity: warning, part: Slow, means: the server keeps its core busy}
-  replies-large: {severity: note, part: Slow, means: "the mean reply is large: serialization, big keys"}
-  clients-rejected: {severity: warning, part: Slow, means: "connections were rejected; critical where they are just now"}
-  clients-near-limit: {severity: warning, part: Slow, means: connected_clients comes near to maxclients}
-  clients-blocked: {severity: note, part: Slow, means: clients wait in blocking commands}
-  env-connect-slow: {severity: warning, part: Slow, means: the application takes long to connect}
+  # Performance
+  slow-commands: {severity: warning, part: Slow, means: the slow log has entries from the last hour}
+  latency-events: {severity: warning, part: Slow, means: the latency monitor recorded spikes in the last hour}
+  ping-slow: {severity: warning, part: Slow, means: the server responds slowly to a local PING}
+  cpu-busy: {severity: warning, part: Slow, means: the server's CPU usage is high}
+  replies-large: {severity: note, part: Slow, means: the mean reply is large; check serialization and big keys}
+  clients-rejected: {severity: warning, part: Slow, means: connections were rejected; critical if they still are}
+  clients-near-limit: {severity: warning, part: Slow, means: connected_clients is close to maxclients}
+  clients-blocked: {severity: note, part: Slow, means: clients are waiting in blocking commands}
+  env-connect-slow: {severity: warning, part: Slow, means: connecting to Redis from the application host is slow}
 
-  # -- "High Miss Rate"
-  hit-rate-low: {severity: warning, part: High miss rate, means: "most lookups miss, with what makes keys go"}
+  # Hit rate
+  hit-rate-low: {severity: warning, part: High miss rate, means: the hit rate is low; the finding names the likely cause}
 
-  # -- replication
-  replication-no-primary: {severity: critical, part: Replication, means: no instance is primary}
-  replication-two-primaries: {severity: critical, part: Replication, means: more than one is}
-  replication-wrong-primary: {severity: warning, part: Replication, means: a replica follows a server that is not the primary}
-  replication-link-down: {severity: warning, part: Replication, means: a replica has no link to its running primary}
-  replication-syncing: {severity: warning, part: Replication, means: a replica copies all data}
-  replication-lag: {severity: warning, part: Replication, means: a replica is behind}
-  replication-min-replicas: {severity: critical, part: Replication, means: the primary refuses writes for lack of replicas}
-  replication-stranger: {severity: warning, part: Replication, means: a replica is connected that the inventory lacks}
+  # Replication
+  replication-no-primary: {severity: critical, part: Replication, means: the deployment has no primary}
+  replication-two-primaries: {severity: critical, part: Replication, means: the deployment has several primaries (split brain)}
+  replication-wrong-primary: {severity: warning, part: Replication, means: a replica replicates from a server that is not the primary}
+  replication-link-down: {severity: warning, part: Replication, means: a replica is disconnected from its running primary}
+  replication-syncing: {severity: warning, part: Replication, means: a replica is running a full sync}
+  replication-lag: {severity: warning, part: Replication, means: replication lag is high}
+  replication-min-replicas: {severity: critical, part: Replication, means: the primary rejects writes because too few replicas are in sync}
+  replication-stranger: {severity: warning, part: Replication, means: a connected replica is not in the inventory}
 
-  # -- Sentinel; one that is down is a warning, no quorum is critical
+  # Sentinel. One lost Sentinel is a warning; a lost quorum is critical.
   sentinel-missing: {severity: warning, part: Sentinel, means: Sentinel is not installed}
-  sentinel-failed: {severity: warning, part: Sentinel, means: its unit has failed}
-  sentinel-stopped: {severity: warning, part: Sentinel, means: its unit is stopped}
-  sentinel-restarted: {severity: warning, part: Sentinel, means: it died and systemd started it again}
-  sentinel-not-enabled: {severity: warning, part: Sentinel, means: its unit does not start at boot}
-  sentinel-port-taken: {severity: warning, part: Sentinel, means: another program has its port}
-  sentinel-not-listening: {severity: warning, part: Sentinel, means: it does not listen where clients and others connect}
-  sentinel-hangs: {severity: warning, part: Sentinel, means: it takes connections and does not answer}
-  sentinel-protected: {severity: warning, part: Sentinel, means: protected mode refuses other machines}
-  sentinel-conf-broken: {severity: warning, part: Sentinel, means: it would not start with its sentinel.conf}
-  sentinel-conf-open: {severity: warning, part: Sentinel, means: everybody on the host may read sentinel.conf}
-  sentinel-password-refused: {severity: critical, part: Sentinel, means: it refuses the password of the inventory}
-  sentinel-open: {severity: warning, part: Sentinel, means: it asks nobody for a password}
-  sentinel-restart-pending: {severity: warning, part: Sentinel, means: an upgrade waits for a restart}
-  sentinel-versions-differ: {severity: warning, part: Sentinel, means: versions of the Sentinels differ}
-  sentinel-no-quorum: {severity: critical, part: Sentinel, means: no failover is possible}
-  sentinel-cut-off: {severity: warning, part: Sentinel, means: one Sentinel does not reach the others}
-  sentinel-too-few: {severity: warning, part: Sentinel, means: there are fewer than three}
-  sentinel-not-watching: {severity: critical, part: Sentinel, means: a Sentinel does not watch its deployment}
-  sentinel-disagree: {severity: critical, part: Sentinel, means: they name different primaries}
-  sentinel-quorum-differs: {severity: warning, part: Sentinel, means: the quorum is not that of the inventory}
-  sentinel-stranger-primary: {severity: critical, part: Sentinel, means: they name a primary that the inventory lacks}
-  sentinel-wrong-primary: {severity: critical, part: Sentinel, means: they name one that is a replica}
-  sentinel-primary-down: {severity: critical, part: Sentinel, means: they do not reach a primary that runs}
-  sentinel-replica-down: {severity: warning, part: Sentinel, means: one does not reach a replica that runs}
-  sentinel-sentinel-down: {severity: warning, part: Sentinel, means: one does not reach another Sentinel that runs}
-  sentinel-stale: {severity: warning, part: Sentinel, means: one knows replicas or Sentinels that the inventory lacks}
-  sentinel-unknown-peer: {severity: warning, part: Sentinel, means: one has never heard of another}
+  sentinel-failed: {severity: warning, part: Sentinel, means: the unit has failed}
+  sentinel-stopped: {severity: warning, part: Sentinel, means: the unit is stopped}
+  sentinel-restarted: {severity: warning, part: Sentinel, means: systemd restarted the service after a failure}
+  sentinel-not-enabled: {severity: warning, part: Sentinel, means: the unit does not start at boot}
+  sentinel-port-taken: {severity: warning, part: Sentinel, means: another program is using the port}
+  sentinel-not-listening: {severity: warning, part: Sentinel, means: the Sentinel is not listening on an inventory address}
+  sentinel-hangs: {severity: warning, part: Sentinel, means: the Sentinel accepts connections but does not respond}
+  sentinel-protected: {severity: warning, part: Sentinel, means: protected mode rejects remote clients}
+  sentinel-conf-broken: {severity: warning, part: Sentinel, means: sentinel.conf is unreadable or invalid}
+  sentinel-conf-open: {severity: warning, part: Sentinel, means: sentinel.conf is accessible to all users}
+  sentinel-password-refused: {severity: critical, part: Sentinel, means: the server rejects the inventory's password}
+  sentinel-open: {severity: warning, part: Sentinel, means: the server requires no password}
+  sentinel-restart-pending: {severity: warning, part: Sentinel, means: the server has not been restarted since an upgrade}
+  sentinel-versions-differ: {severity: warning, part: Sentinel, means: the Sentinels run different versions}
+  sentinel-no-quorum: {severity: critical, part: Sentinel, means: "the Sentinels have no quorum, so failover is impossible"}
+  sentinel-cut-off: {severity: warning, part: Sentinel, means: a Sentinel cannot reach enough of its peers}
+  sentinel-too-few: {severity: warning, part: Sentinel, means: the deployment has fewer than three Sentinels}
+  sentinel-not-watching: {severity: critical, part: Sentinel, means: a Sentinel does not monitor its deployment}
+  sentinel-disagree: {severity: critical, part: Sentinel, means: the Sentinels report different primaries}
+  sentinel-quorum-differs: {severity: warning, part: Sentinel, means: the quorum differs from the inventory}
+  sentinel-stranger-primary: {severity: critical, part: Sentinel, means: the Sentinels report a primary that is not in the inventory}
+  sentinel-wrong-primary: {severity: critical, part: Sentinel, means: the Sentinels report a replica as the primary}
+  sentinel-primary-down: {severity: critical, part: Sentinel, means: the Sentinels cannot reach a running primary}
+  sentinel-replica-down: {severity: warning, part: Sentinel, means: a Sentinel cannot reach a running replica}
+  sentinel-sentinel-down: {severity: warning, part: Sentinel, means: a Sentinel cannot reach a running peer}
+  sentinel-stale: {severity: warning, part: Sentinel, means: a Sentinel lists replicas or Sentinels that are not in the inventory}
+  sentinel-unknown-peer: {severity: warning, part: Sentinel, means: a Sentinel has not discovered one of its peers}
   sentinel-failover: {severity: note, part: Sentinel, means: a failover is in progress}
-  sentinel-tilt: {severity: warning, part: Sentinel, means: it does not act since time jumped}
+  sentinel-tilt: {severity: warning, part: Sentinel, means: a Sentinel is in TILT mode and takes no action}
 
-  # -- Redis Cluster
-  cluster-slots-unserved: {severity: critical, part: Cluster, means: nobody serves some slots}
-  cluster-slots-open: {severity: warning, part: Cluster, means: slots are half way from one node to another}
-  cluster-keys-stray: {severity: warning, part: Cluster, means: a node has keys of slots that it does not serve}
-  cluster-epochs: {severity: warning, part: Cluster, means: two primaries have the same epoch}
-  cluster-replicas-missing: {severity: warning, part: Cluster, means: a primary has fewer replicas than the inventory says}
-  cluster-replica-beside: {severity: warning, part: Cluster, means: a replica stands on the machine of its primary}
+  # Redis Cluster
+  cluster-slots-unserved: {severity: critical, part: Cluster, means: some slots are not served by any running node}
+  cluster-slots-open: {severity: warning, part: Cluster, means: a slot migration is in progress or was interrupted}
+  cluster-keys-stray: {severity: warning, part: Cluster, means: a node has keys in slots that it does not own}
+  cluster-epochs: {severity: warning, part: Cluster, means: two primaries have the same configuration epoch}
+  cluster-replicas-missing: {severity: warning, part: Cluster, means: a primary has fewer replicas than the inventory declares}
+  cluster-replica-beside: {severity: warning, part: Cluster, means: a replica is on the same machine as its primary}
   cluster-machine-majority: {severity: warning, part: Cluster, means: one machine has half or more of the primaries}
-  cluster-settings: {severity: warning, part: Cluster, means: nodes differ in what they have to agree on}
-  cluster-stranger: {severity: critical, part: Cluster, means: a node is a member that the inventory lacks}
-  cluster-node-gone: {severity: warning, part: Cluster, means: the nodes count one in that is gone and not in the inventory}
-  cluster-foreign: {severity: critical, part: Cluster, means: a node belongs to another cluster or has keys of its own}
-  cluster-apart: {severity: critical, part: Cluster, means: a node is no member}
-  cluster-bus-blocked: {severity: critical, part: Cluster, means: nodes do not reach the bus of one that runs}
-  cluster-down: {severity: critical, part: Cluster, means: nodes refuse all clients}
-  cluster-address: {severity: critical, part: Cluster, means: clients are sent to another address than that of the inventory}
-  cluster-bus-open: {severity: note, part: Cluster, means: "the bus has no password: who reaches it can join"}
+  cluster-settings: {severity: warning, part: Cluster, means: the nodes differ in settings that must be equal}
+  cluster-stranger: {severity: critical, part: Cluster, means: a member of the cluster is not in the inventory}
+  cluster-node-gone: {severity: warning, part: Cluster, means: the cluster still lists a failed node that is not in the inventory}
+  cluster-foreign: {severity: critical, part: Cluster, means: a node belongs to another cluster or has unrelated keys}
+  cluster-apart: {severity: critical, part: Cluster, means: a node has not joined the cluster}
+  cluster-bus-blocked: {severity: critical, part: Cluster, means: the cluster bus of a running node is unreachable}
+  cluster-down: {severity: critical, part: Cluster, means: nodes reject all clients (CLUSTERDOWN)}
+  cluster-address: {severity: critical, part: Cluster, means: a node announces an address that differs from the inventory}
+  cluster-bus-open: {severity: note, part: Cluster, means: neither a firewall nor TLS protects the cluster bus}
 
-  # -- the application's .env, and what its host reaches with it
-  env-missing: {severity: critical, part: Application, means: there is no .env}
+  # The application's .env file and its connections
+  env-missing: {severity: critical, part: Application, means: the .env file is missing or unreadable}
   env-not-inspected: {severity: warning, part: Application, means: the .env file was not checked because python3-dotenv is missing}
   env-database-not-inspected: {severity: warning, part: Application, means: the database was not fully checked because python3-psycopg2 or openssl is missing}
-  env-unreadable: {severity: warning, part: Application, means: the .env has lines that are none}
-  env-incomplete: {severity: critical, part: Application, means: the .env lacks keys}
-  env-differs: {severity: warning, part: Application, means: the .env says something else than the inventory}
-  env-open: {severity: warning, part: Application, means: everybody on the host may read the .env}
-  env-no-server: {severity: critical, part: Application, means: REDIS_URL names no server}
-  env-redis-unreachable: {severity: critical, part: Application, means: Redis is not reached from the host}
+  env-unreadable: {severity: warning, part: Application, means: the .env file has invalid lines or addresses}
+  env-incomplete: {severity: critical, part: Application, means: the .env file lacks required keys}
+  env-differs: {severity: warning, part: Application, means: the .env file differs from the inventory}
+  env-open: {severity: warning, part: Application, means: the .env file is accessible to all users}
+  env-no-server: {severity: critical, part: Application, means: REDIS_URL has no host name}
+  env-redis-unreachable: {severity: critical, part: Application, means: the application host cannot reach Redis}
   env-redis-protected: {severity: critical, part: Application, means: Redis is in protected mode}
-  env-password-refused: {severity: critical, part: Application, means: Redis refuses REDIS_PASSWORD}
-  env-not-primary: {severity: critical, part: Application, means: writes go to a replica}
-  env-replica-unreachable: {severity: warning, part: Application, means: a replica is not reached from the host}
-  env-no-sentinel: {severity: critical, part: Application, means: no Sentinel is reached from the host}
-  env-sentinel-unreachable: {severity: warning, part: Application, means: a Sentinel that runs is not reached from the host}
-  env-sentinel-password-refused: {severity: critical, part: Application, means: the Sentinels refuse REDIS_SENTINEL_PASSWORD}
-  env-sentinel-master: {severity: critical, part: Application, means: no Sentinel knows REDIS_SENTINEL_MASTER}
-  env-sentinels-disagree: {severity: critical, part: Application, means: the Sentinels of the .env name different primaries}
-  env-database-unreachable: {severity: critical, part: Application, means: the database is not reached from the host}
-  env-database-certificate: {severity: critical, part: Application, means: the certificate of the database is not trusted}
-  env-database-certificate-ends: {severity: warning, part: Application, means: the certificate of the database ends soon}
-  env-database-refused: {severity: critical, part: Application, means: the database refuses DATABASE_URL}
+  env-password-refused: {severity: critical, part: Application, means: Redis rejects REDIS_PASSWORD}
+  env-not-primary: {severity: critical, part: Application, means: the .env file directs writes to a replica}
+  env-replica-unreachable: {severity: warning, part: Application, means: the application host cannot reach a replica}
+  env-no-sentinel: {severity: critical, part: Application, means: the application host cannot reach any Sentinel}
+  env-sentinel-unreachable: {severity: warning, part: Application, means: the application host cannot reach a running Sentinel}
+  env-sentinel-password-refused: {severity: critical, part: Application, means: Sentinel rejects REDIS_SENTINEL_PASSWORD}
+  env-sentinel-master: {severity: critical, part: Application, means: no Sentinel monitors REDIS_SENTINEL_MASTER}
+  env-sentinels-disagree: {severity: critical, part: Application, means: the Sentinels in the .env file report different primaries}
+  env-database-unreachable: {severity: critical, part: Application, means: the application host cannot reach the database}
+  env-database-certificate: {severity: critical, part: Application, means: the database's certificate cannot be verified}
+  env-database-certificate-ends: {severity: warning, part: Application, means: the database's certificate expires soon}
+  env-database-refused: {severity: critical, part: Application, means: logging in with DATABASE_URL fails}
 
-  # -- nodes of Citus
+  # Citus nodes and certificates
   citus-missing: {severity: critical, part: Database, means: PostgreSQL is not installed}
-  citus-failed: {severity: critical, part: Database, means: its unit has failed}
-  citus-stopped: {severity: critical, part: Database, means: its unit is stopped}
-  citus-restarted: {severity: warning, part: Database, means: it died and systemd started it again}
-  citus-not-enabled: {severity: warning, part: Database, means: its unit does not start at boot}
-  citus-restart-pending: {severity: warning, part: Database, means: an upgrade waits for a restart}
-  citus-security-offered: {severity: warning, part: Database, means: there is a security update of PostgreSQL}
-  citus-upgrade-offered: {severity: note, part: Database, means: there is a newer package of PostgreSQL or Citus}
+  citus-failed: {severity: critical, part: Database, means: the unit has failed}
+  citus-stopped: {severity: critical, part: Database, means: the unit is stopped}
+  citus-restarted: {severity: warning, part: Database, means: systemd restarted the service after a failure}
+  citus-not-enabled: {severity: warning, part: Database, means: the unit does not start at boot}
+  citus-restart-pending: {severity: warning, part: Database, means: the server has not been restarted since an upgrade}
+  citus-security-offered: {severity: warning, part: Database, means: a security update for PostgreSQL is available}
+  citus-upgrade-offered: {severity: note, part: Database, means: a newer PostgreSQL or Citus package is available}
   citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
   citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
   citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
@@ -178,7 +178,7 @@ __doctor_findings:
   citus-node-inactive: {severity: critical, part: Database, means: a node is disabled in the Citus metadata}
   citus-read-only: {severity: critical, part: Database, means: a node rejects writes}
   citus-metadata-stale: {severity: warning, part: Database, means: a worker's metadata is outdated}
-  citus-not-listening: {severity: critical, part: Database, means: it does not listen where clients connect}
-  certificate-missing: {severity: critical, part: Database, means: a node has no certificate}
-  certificate-ended: {severity: critical, part: Database, means: a certificate of a node has ended}
-  certificate-ends: {severity: warning, part: Database, means: a certificate of a node ends soon}
+  citus-not-listening: {severity: critical, part: Database, means: PostgreSQL is not listening on an inventory address}
+  certificate-missing: {severity: critical, part: Database, means: a server's certificate is missing or invalid}
+  certificate-ended: {severity: critical, part: Database, means: a server's certificate has expired}
+  certificate-ends: {severity: warning, part: Database, means: a server's certificate expires soon}

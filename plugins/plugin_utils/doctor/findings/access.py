@@ -1,161 +1,181 @@
-"""What is wrong with how a server lets clients in, and with its version: Redis and Sentinel alike. Pure."""
+"""Check the authentication, responsiveness and versions of Redis and Sentinel. Pure."""
 
 import calendar
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_redis_cli,
+    join_names,
+    quote_word,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import has_open_bus
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 
-SERVERS = {"redis": "redis-server", "sentinel": "redis-sentinel"}
-VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
+PACKAGES = {"redis": "redis-server", "sentinel": "redis-sentinel"}
+PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
 
 
-def judge(case):
-    """Yield findings."""
-    for part in VARIABLES:
-        for host, want, state in case.having(part):
+def check(case):
+    for part in PASSWORD_VARIABLES:
+        for host, want, state in case.iter_components(part):
             if state["unit"]["active"] == "active":
-                yield from _lets_in(case, part, host, want, state)
-                yield from _version(case, part, host, want, state)
-    for host, want, state in case.having("redis"):
+                yield from _check_login(case, part, host, want, state)
+                yield from _check_pending_restart(case, part, host, want, state)
+    for host, want, state in case.iter_components("redis"):
         if state.get("drift"):
-            yield case.found(
+            yield case.make_finding(
                 "redis-drift",
                 host,
-                "The running server differs from its redis.conf.",
-                {"directives": hosts_text(state["drift"])},
-                case.drift(host),
+                "The running configuration differs from redis.conf.",
+                {"directives": join_names(state["drift"])},
+                case.format_diff(host),
             )
         if state["answers"] and state.get("info", {}).get("loading"):
-            fix = cli(want, "info persistence | grep ^loading")
-            yield case.found("redis-loading", host, "The server rejects clients while it loads its data.", {}, fix)
-    yield from _packages(case)
-    yield from _versions(case)
+            fix = format_redis_cli(want, "info persistence | grep ^loading")
+            yield case.make_finding(
+                "redis-loading", host, "The server rejects clients while it loads its data.", {}, fix
+            )
+    yield from _check_packages(case)
+    yield from _check_mixed_versions(case)
 
 
-def _lets_in(case, part, host, want, state):
-    name, variable = NAMES[part], VARIABLES[part]
+def _check_login(case, part, host, want, state):
+    name, variable = NAMES[part], PASSWORD_VARIABLES[part]
     login, connects = state["login"], any(each["connects"] for each in state["endpoints"].values())
-    fix = case.converge(host)
+    fix = case.format_converge(host)
     if login == "refused":
-        by_file = state["file"].get("password")
+        is_password_in_file = state["file"].get("password")
         evidence = {
-            "says": state.get("words"),
-            want["conf"]: {True: "has the password of the inventory", False: "has another one too"}.get(by_file),
+            "reply": state.get("words"),
+            want["conf"]: {True: "has the inventory's password", False: "has a different password"}.get(
+                is_password_in_file
+            ),
         }
-        yield case.found(f"{part}-password-refused", host, f"{name} rejects the inventory's {variable}.", evidence, fix)
+        yield case.make_finding(
+            f"{part}-password-refused", host, f"{name} rejects the inventory's {variable}.", evidence, fix
+        )
     elif login == "not needed":
-        yield case.found(
-            f"{part}-open", host, f"{name} does not require a password.", {"says": state.get("words")}, fix
+        yield case.make_finding(
+            f"{part}-open", host, f"{name} does not require a password.", {"reply": state.get("words")}, fix
         )
     elif login == "protected":
-        yield case.found(
+        yield case.make_finding(
             f"{part}-protected",
             host,
             f"{name} is in protected mode, and accepts only local clients.",
-            {"says": state.get("words")},
+            {"reply": state.get("words")},
             fix,
         )
     elif login == "busy":
-        fix = cli(want, "function kill" if "FUNCTION KILL" in state.get("words", "") else "script kill")
-        yield case.found("redis-busy", host, "A script is blocking the server.", {"says": state.get("words")}, fix)
+        fix = format_redis_cli(want, "function kill" if "FUNCTION KILL" in state.get("words", "") else "script kill")
+        yield case.make_finding(
+            "redis-busy", host, "A script is blocking the server.", {"reply": state.get("words")}, fix
+        )
     elif connects and not state["answers"]:
-        yield case.found(
+        yield case.make_finding(
             f"{part}-hangs",
             host,
-            f"{name} takes connections and does not answer.",
-            {"why": state["why"]},
-            f"journalctl --unit {word(want['unit'])} --lines 50",
+            f"{name} accepts connections but does not respond.",
+            {"error": state["why"]},
+            f"journalctl --unit {quote_word(want['unit'])} --lines 50",
         )
     elif not state["answers"] and state["unit"]["active"] == "active" and not state["endpoints"]:
         return
     if part == "redis" and state.get("config", {}).get("protected-mode") == "no":
-        fix = cli(want, "config set protected-mode yes")
-        yield case.found("redis-protected-off", host, "protected-mode is off.", {}, fix)
+        fix = format_redis_cli(want, "config set protected-mode yes")
+        yield case.make_finding("redis-protected-off", host, "protected-mode is off.", {}, fix)
 
 
-def _running(part, state):
+def _get_running_version(part, state):
     return str(state.get("info", {}).get("redis_version", "") if part == "redis" else state.get("version", ""))
 
 
-def _version(case, part, host, want, state):
-    running = _running(part, state)
+def _check_pending_restart(case, part, host, want, state):
+    running = _get_running_version(part, state)
     if state["unit"]["replaced"] or (running and state["installed"] and running != state["installed"]):
         # The playbooks save the data before they restart an instance.
         if part != "redis":
-            fix = f"systemctl restart {word(want['unit'])}"
+            fix = f"systemctl restart {quote_word(want['unit'])}"
         elif modes.of(want.get("mode")).linked:
-            fix = case.play("redis_restart", f"-e redis_restart={word(want['deployment'])}")
+            fix = case.format_playbook("redis_restart", f"-e redis_restart={quote_word(want['deployment'])}")
         else:
-            fix = case.converge(host, "-e redis_restart_policy=rolling")
-        yield case.found(
+            fix = case.format_converge(host, "-e redis_restart_policy=rolling")
+        yield case.make_finding(
             f"{part}-restart-pending",
             host,
-            f"{NAMES[part]} still runs {state['unit']['replaced'] or 'its program'} from before an upgrade.",
-            {"runs": running, "installed": state["installed"]},
+            f"{NAMES[part]} needs a restart because an upgrade replaced {state['unit']['replaced'] or 'its binary'}.",
+            {"running": running, "installed": state["installed"]},
             fix,
         )
 
 
-def _packages(case):
-    """What is known of the package of each machine, also of one with a Sentinel alone, and whether there is a newer."""
-    hosts, known = case.want["hosts"], redis_advisories.load()["date"]
+def _check_packages(case):
+    """Report known vulnerabilities and available upgrades once per machine, including Sentinel-only machines."""
+    hosts, advisory_date = case.want["hosts"], redis_advisories.load()["date"]
     clusters = [each for each in case.want["deployments"].values() if modes.of_deployment(each).has_slots]
-    buses = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
-    judged = list(case.machines("redis", "sentinel"))
-    for host, _machine in judged:
-        part = "redis" if case.reported(host, "redis") else "sentinel"
-        package = (case.reported(host, part) or {}).get("package") or {"version": ""}
-        holes = redis_advisories.open_in(package["version"], package.get("closed"), hosts[host]["machine"] in buses)
-        fix = redis_advisories.UPGRADE.format(SERVERS[part])
-        if holes:
-            evidence = {"package": package["version"], **{each["id"]: each["what"] for each in holes}}
-            evidence["known on"] = str(known)
-            # a package that closes those of the bus alone there may not be; who reaches it can be seen to
-            fix = fix if {each["needs"] for each in holes} != {redis_advisories.PEER} else "nft list ruleset"
-            yield case.found("redis-holes", host, "The installed Redis has holes that are known.", evidence, fix)
+    open_bus_machines = {node["machine"] for each in clusters for node in each["nodes"] if has_open_bus(case, node)}
+    machines = list(case.iter_machines("redis", "sentinel"))
+    for host, _machine in machines:
+        part = "redis" if case.get_observed(host, "redis") else "sentinel"
+        package = (case.get_observed(host, part) or {}).get("package") or {"version": ""}
+        vulnerabilities = redis_advisories.open_in(
+            package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
+        )
+        fix = redis_advisories.UPGRADE.format(PACKAGES[part])
+        if vulnerabilities:
+            evidence = {"package": package["version"], **{each["id"]: each["what"] for each in vulnerabilities}}
+            evidence["advisories as of"] = str(advisory_date)
+            # If only the cluster bus is vulnerable, there may be no fixed package, but a firewall can restrict access.
+            fix = fix if {each["needs"] for each in vulnerabilities} != {redis_advisories.PEER} else "nft list ruleset"
+            yield case.make_finding(
+                "redis-holes", host, "The installed Redis has known vulnerabilities.", evidence, fix
+            )
         else:
-            yield from newer(case, "redis", host, package, fix)
-    for host, machine in judged[:1]:
-        days = int(machine["clock"]["now"] - calendar.timegm(known.timetuple())) // 86400
+            yield from check_upgrade(case, "redis", host, package, fix)
+    for host, machine in machines[:1]:
+        days = int(machine["clock"]["now"] - calendar.timegm(advisory_date.timetuple())) // 86400
         if days >= case.limits["advisories_days"]:
             message = "The list of Redis vulnerabilities is outdated. Update the collection on the controller."
             fix = "git pull"
-            yield case.found("advisories-old", host, message, {"known on": str(known), "age": f"{days} days"}, fix)
-
-
-def newer(case, part, host, package, fix):
-    """Yield what apt has for a server or what it loads, {version, offered, security}: a finding, or nothing."""
-    if package["version"] and package["offered"] not in ("", package["version"]):
-        evidence = {"installed": package["version"], "offered": package["offered"]}
-        if package.get("security"):
-            message = f"There is a security update of {NAMES[part]}."
-            yield case.found(f"{part}-security-offered", host, message, evidence, fix)
-        else:
-            yield case.found(
-                f"{part}-upgrade-offered", host, f"There is a newer package of {NAMES[part]}.", evidence, fix
+            yield case.make_finding(
+                "advisories-old", host, message, {"advisories as of": str(advisory_date), "age": f"{days} days"}, fix
             )
 
 
-def _versions(case):
-    """Versions that run side by side in a deployment, or in its Sentinels."""
+def check_upgrade(case, part, host, package, fix):
+    """Yield a finding if APT has a newer version of a package. `package` is {version, offered, security}."""
+    if package["version"] and package["offered"] not in ("", package["version"]):
+        evidence = {"installed": package["version"], "available": package["offered"]}
+        if package.get("security"):
+            message = f"A security update for {NAMES[part]} is available."
+            yield case.make_finding(f"{part}-security-offered", host, message, evidence, fix)
+        else:
+            yield case.make_finding(
+                f"{part}-upgrade-offered", host, f"A newer {NAMES[part]} package is available.", evidence, fix
+            )
+
+
+def _check_mixed_versions(case):
+    """Report different running versions among a deployment's instances or among its Sentinels."""
     for name, deployment in case.want["deployments"].items():
-        for part, ends in (("redis", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
-            runs = {each["host"]: _running(part, case.reported(each["host"], part) or {}) for each in ends}
-            runs = {host: version for host, version in runs.items() if version}
-            if len(set(runs.values())) > 1:
-                newest = max(runs.values(), key=_parts)
-                old = [host for host, version in runs.items() if version != newest]
-                yield case.found(
+        for part, servers in (("redis", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
+            versions = {
+                each["host"]: _get_running_version(part, case.get_observed(each["host"], part) or {})
+                for each in servers
+            }
+            versions = {host: version for host, version in versions.items() if version}
+            if len(set(versions.values())) > 1:
+                newest = max(versions.values(), key=_parse_version)
+                outdated = [host for host, version in versions.items() if version != newest]
+                yield case.make_finding(
                     f"{part}-versions-differ",
-                    old[0],
-                    f"The {NAMES[part]} versions of {name} differ: {hosts_text(old)} behind the others.",
-                    dict(runs),
-                    case.play("redis"),
+                    outdated[0],
+                    f"{name} runs mixed {NAMES[part]} versions. Outdated hosts: {join_names(outdated)}.",
+                    dict(versions),
+                    case.format_playbook("redis"),
                 )
 
 
-def _parts(version):
+def _parse_version(version):
     return [int(part) for part in version.split(".") if part.isdigit()]

@@ -1,131 +1,149 @@
-"""What is wrong with the .env of an application, and with what its host reaches of Redis. Pure."""
+"""Check an application's .env file and its connections to Redis. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import endpoint_key
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import hosts_text, knock, split_endpoint, word
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import primaries
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_port_test,
+    join_names,
+    quote_word,
+    split_endpoint,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import find_primaries
 
 
-def judge(case):
-    """Yield findings."""
-    for host, want, state in case.having("app"):
-        yield from _file(case, host, want, state)
+def check(case):
+    for host, want, state in case.iter_components("app"):
+        yield from _check_file(case, host, want, state)
         if package := state.get("missing_package"):
             text = f"Without {package}, the doctor cannot check the contents of {want['path']} or its connections."
-            yield case.found("env-not-inspected", host, text, {}, f"apt-get install {package}")
+            yield case.make_finding("env-not-inspected", host, text, {}, f"apt-get install {package}")
         elif state["exists"]:
-            yield from _sentinels(case, host, state)
-            yield from _servers(case, host, state)
-            yield from _far(case, host, state)
+            yield from _check_sentinels(case, host, state)
+            yield from _check_servers(case, host, state)
+            yield from _check_connection_time(case, host, state)
 
 
-def _file(case, host, want, state):
-    fix = case.play("app_env", limit=host)
+def _check_file(case, host, want, state):
+    fix = case.format_playbook("app_env", limit=host)
     if not state["exists"]:
-        yield case.found("env-missing", host, f"{want['path']} cannot be read.", {"why": state.get("why")}, fix)
+        yield case.make_finding(
+            "env-missing", host, f"{want['path']} cannot be read.", {"error": state.get("why")}, fix
+        )
         return
     if state.get("wrong_lines") or state.get("unreadable"):
-        lines = hosts_text(str(number) for number in state["wrong_lines"])
-        message = f"{want['path']} has what an application cannot read."
-        yield case.found("env-unreadable", host, message, {"lines": lines}, fix)
+        lines = join_names(str(number) for number in state["wrong_lines"])
+        message = f"{want['path']} has invalid lines or addresses."
+        yield case.make_finding("env-unreadable", host, message, {"lines": lines}, fix)
     if state.get("missing"):
-        yield case.found(
-            "env-incomplete", host, f"{want['path']} lacks keys.", {"keys": hosts_text(state["missing"])}, fix
+        yield case.make_finding(
+            "env-incomplete", host, f"{want['path']} lacks required keys.", {"keys": join_names(state["missing"])}, fix
         )
     if state.get("differs"):
-        evidence = {"keys": hosts_text(state["differs"]), **_shown(state)}
-        yield case.found("env-differs", host, f"{want['path']} says something else than the inventory.", evidence, fix)
+        evidence = {"keys": join_names(state["differs"]), **_select_differing_values(state)}
+        yield case.make_finding("env-differs", host, f"{want['path']} differs from the inventory.", evidence, fix)
     if int(state["mode"], 8) & 0o007:
         evidence = {"mode": state["mode"]}
-        text = f"Everybody on the host may read {want['path']}, which has passwords."
-        yield case.found("env-open", host, text, evidence, f"chmod o= {word(want['path'])}")
+        text = f"{want['path']} contains passwords and is accessible to all users."
+        yield case.make_finding("env-open", host, text, evidence, f"chmod o= {quote_word(want['path'])}")
 
 
-def _shown(state):
+def _select_differing_values(state):
     return {name: value for name, value in state["shown"].items() if name in state["differs"]}
 
 
-def _sentinels(case, host, state):
-    """The Sentinels of the file: what of them is down is a finding of their own host."""
-    ends, fix = state["sentinels"], case.play("app_env", limit=host)
+def _check_sentinels(case, host, state):
+    """A Sentinel that is down is reported for its own host instead."""
+    sentinels, fix = state["sentinels"], case.format_playbook("app_env", limit=host)
     if state.get("kind") != "sentinel":
         return
-    refused = [end for end, each in ends.items() if each.get("login") == "refused"]
-    silent = [end for end, each in ends.items() if not each["connects"]]
-    known_primaries = {end: each["names"] for end, each in ends.items() if each.get("names")}
+    refused = [end for end, each in sentinels.items() if each.get("login") == "refused"]
+    unreachable = [end for end, each in sentinels.items() if not each["connects"]]
+    known_primaries = {end: each["names"] for end, each in sentinels.items() if each.get("names")}
     if refused:
-        evidence = {"refused by": hosts_text(refused), "says": ends[refused[0]].get("words")}
-        text = "The Sentinels refuse REDIS_SENTINEL_PASSWORD of the .env."
-        yield case.found("env-sentinel-password-refused", host, text, evidence, fix)
-    elif ends and not known_primaries and len(silent) < len(ends):
+        evidence = {"refused by": join_names(refused), "reply": sentinels[refused[0]].get("words")}
+        text = "Sentinel rejects the REDIS_SENTINEL_PASSWORD in the .env file."
+        yield case.make_finding("env-sentinel-password-refused", host, text, evidence, fix)
+    elif sentinels and not known_primaries and len(unreachable) < len(sentinels):
         evidence = {"REDIS_SENTINEL_MASTER": state["shown"].get("REDIS_SENTINEL_MASTER", "")}
-        yield case.found(
-            "env-sentinel-master", host, "No Sentinel knows REDIS_SENTINEL_MASTER of the .env.", evidence, fix
+        yield case.make_finding(
+            "env-sentinel-master",
+            host,
+            "No Sentinel monitors the REDIS_SENTINEL_MASTER in the .env file.",
+            evidence,
+            fix,
         )
-    unexplained = [end for end in silent if _answers_at_home(case, end) is not False]
-    evidence = {end: ends[end].get("why") for end in silent}
-    if silent and len(silent) == len(ends):
-        text = "The application reaches no Sentinel, and so finds no primary."
-        yield case.found("env-no-sentinel", host, text, evidence, knock(silent[0]))
+    unexplained = [end for end in unreachable if _is_responding_locally(case, end) is not False]
+    evidence = {end: sentinels[end].get("why") for end in unreachable}
+    if unreachable and len(unreachable) == len(sentinels):
+        text = "The application cannot reach any Sentinel, so it cannot find the primary."
+        yield case.make_finding("env-no-sentinel", host, text, evidence, format_port_test(unreachable[0]))
     elif unexplained:
-        text = f"The application does not reach the Sentinel {hosts_text(unexplained)}."
-        fix = knock(unexplained[0])
-        yield case.found("env-sentinel-unreachable", host, text, evidence, fix)
+        text = f"The application cannot reach Sentinel at {join_names(unexplained)}."
+        fix = format_port_test(unexplained[0])
+        yield case.make_finding("env-sentinel-unreachable", host, text, evidence, fix)
     if len(set(known_primaries.values())) > 1:
-        text = "The Sentinels of the .env name different primaries."
-        yield case.found("env-sentinels-disagree", host, text, known_primaries, fix)
+        text = "The Sentinels in the .env file report different primaries."
+        yield case.make_finding("env-sentinels-disagree", host, text, known_primaries, fix)
 
 
-def _answers_at_home(case, end, part="sentinel"):
-    """Whether the server at an endpoint answers on its own host; None where nobody can say."""
-    endpoint = endpoint_key(*split_endpoint(end))
+def _is_responding_locally(case, address, part="sentinel"):
+    """Whether the server at an endpoint responds on its own host. None if unknown."""
+    endpoint = endpoint_key(*split_endpoint(address))
     kind = "sentinels" if part == "sentinel" else "nodes"
     for deployment in case.want["deployments"].values():
         for each in deployment[kind]:
             if each["endpoint"] == endpoint:
-                return case.serves(each["host"], part)
+                return case.is_responding(each["host"], part)
     return None
 
 
-def _servers(case, host, state):
-    fix = case.play("app_env", limit=host)
+def _check_servers(case, host, state):
+    fix = case.format_playbook("app_env", limit=host)
     if state.get("kind") == "none":
-        text = "REDIS_URL of the .env names no server."
-        yield case.found("env-no-server", host, text, {"REDIS_URL": state["url"]}, fix)
-    for end, each in state["redis"].items():
+        text = "REDIS_URL in the .env file has no host name."
+        yield case.make_finding("env-no-server", host, text, {"REDIS_URL": state["url"]}, fix)
+    for endpoint, each in state["redis"].items():
         if not each["connects"]:
-            if _answers_at_home(case, end, "redis") is not False:
-                text = f"The application does not reach Redis at {end}."
-                yield case.found("env-redis-unreachable", host, text, {"why": each["why"]}, knock(end))
+            if _is_responding_locally(case, endpoint, "redis") is not False:
+                text = f"The application cannot reach Redis at {endpoint}."
+                yield case.make_finding(
+                    "env-redis-unreachable", host, text, {"error": each["why"]}, format_port_test(endpoint)
+                )
         elif each["login"] == "refused":
-            text = f"Redis at {end} refuses REDIS_PASSWORD of the .env."
-            yield case.found("env-password-refused", host, text, {"says": each["words"]}, fix)
+            text = f"Redis at {endpoint} rejects the REDIS_PASSWORD in the .env file."
+            yield case.make_finding("env-password-refused", host, text, {"reply": each["words"]}, fix)
         elif each["login"] == "protected":
-            text = f"Redis at {end} is in protected mode and refuses the application."
-            yield case.found("env-redis-protected", host, text, {"says": each["words"]}, case.play("redis"))
+            text = f"Redis at {endpoint} is in protected mode and rejects the application."
+            yield case.make_finding(
+                "env-redis-protected", host, text, {"reply": each["words"]}, case.format_playbook("redis")
+            )
         elif each["role"] == "slave":
-            text = f"The .env sends writes to {end}, which is a replica."
-            primary = _primary(case, end)
-            fix = case.play("app_env", *([f"-e {word(f'app_env_primary={primary}')}"] if primary else []))
-            yield case.found("env-not-primary", host, text, {"role": "replica", "primary": primary}, fix)
-    for end, each in state["replicas"].items():
-        if not each["connects"] and _answers_at_home(case, end, "redis") is not False:
-            text = f"The application does not reach the replica {end}."
-            fix = knock(end)
-            yield case.found("env-replica-unreachable", host, text, {"why": each["why"]}, fix)
+            text = f"The .env file directs writes to {endpoint}, which is a replica."
+            primary = _find_primary(case, endpoint)
+            fix = case.format_playbook(
+                "app_env", *([f"-e {quote_word(f'app_env_primary={primary}')}"] if primary else [])
+            )
+            yield case.make_finding("env-not-primary", host, text, {"role": "replica", "primary": primary}, fix)
+    for endpoint, each in state["replicas"].items():
+        if not each["connects"] and _is_responding_locally(case, endpoint, "redis") is not False:
+            text = f"The application cannot reach the replica at {endpoint}."
+            fix = format_port_test(endpoint)
+            yield case.make_finding("env-replica-unreachable", host, text, {"error": each["why"]}, fix)
 
 
-def _primary(case, end):
-    """Return the host that is primary of the deployment with a server at an endpoint, '' where nobody knows."""
+def _find_primary(case, address):
+    """Return the primary host of the deployment that contains an endpoint, or "" if unknown."""
     for deployment in case.want["deployments"].values():
-        if end in [node["endpoint"] for node in deployment["nodes"]]:
-            return next(iter(primaries(case, deployment)), "")
+        if address in [node["endpoint"] for node in deployment["nodes"]]:
+            return next(iter(find_primaries(case, deployment)), "")
     return ""
 
 
-def _far(case, host, state):
+def _check_connection_time(case, host, state):
     ends = {**state["sentinels"], **state["redis"], **state["replicas"]}
     slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}
     if slow:
         evidence = {end: f"{ms} ms" for end, ms in slow.items()}
-        fix = f"ping -c 5 {word(split_endpoint(next(iter(slow)))[0])}"
-        yield case.found("env-connect-slow", host, "Connections from the application are slow.", evidence, fix)
+        fix = f"ping -c 5 {quote_word(split_endpoint(next(iter(slow)))[0])}"
+        yield case.make_finding(
+            "env-connect-slow", host, "Connecting to Redis from the application host is slow.", evidence, fix
+        )

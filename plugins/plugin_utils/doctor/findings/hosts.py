@@ -1,39 +1,46 @@
-"""What is wrong with hosts and their machines: silence, kernel, memory, disks, clocks. Pure."""
+"""Check hosts and their machines: reachability, kernel settings, memory, disks and clocks. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import seconds_text, share_text, word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_duration,
+    format_percent,
+    quote_word,
+)
 
 # timedatectl fails if no NTP service is installed.
 ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"
 
 
-def judge(case):
-    """Yield findings."""
+def check(case):
     for host, state in case.evidence.items():
         if state.get("state") == "unreachable":
-            fix = f"ansible {case.want['inventory']} {word(host)} -m ansible.builtin.ping"
-            yield case.found("host-unreachable", host, "Ansible cannot reach the host.", {"why": state["why"]}, fix)
+            fix = f"ansible {case.want['inventory']} {quote_word(host)} -m ansible.builtin.ping"
+            yield case.make_finding(
+                "host-unreachable", host, "Ansible cannot reach the host.", {"error": state["why"]}, fix
+            )
         elif state.get("state") == "failed":
-            fix = case.play("doctor", "-vvv", limit=host)
-            yield case.found("host-silent", host, "The host told nothing of itself.", {"why": state["why"]}, fix)
-    for host, machine in case.machines("redis", "sentinel"):
-        yield from _kernel(case, host, machine)
-    for host, machine in case.machines():
-        yield from _memory(case, host, machine)
-        yield from _clock(case, host, machine)
-    yield from _disks(case)
-    yield from _clocks(case)
+            fix = case.format_playbook("doctor", "-vvv", limit=host)
+            yield case.make_finding(
+                "host-silent", host, "The host could not be inspected.", {"error": state["why"]}, fix
+            )
+    for host, machine in case.iter_machines("redis", "sentinel"):
+        yield from _check_kernel(case, host, machine)
+    for host, machine in case.iter_machines():
+        yield from _check_memory(case, host, machine)
+        yield from _check_synchronization(case, host, machine)
+    yield from _check_disks(case)
+    yield from _check_clock_skew(case)
 
 
-def _kernel(case, host, machine):
-    """Kernel settings belong to the machine below where the host is a container: then they are noted."""
+def _check_kernel(case, host, machine):
+    """A container cannot change its host's kernel settings, so there these findings are only notes."""
     kernel, redis = machine["kernel"], case.want["hosts"][host].get("redis")
     severity = "note" if machine["container"] else ""
-    evidence = {"where": "on the machine that runs this container"} if machine["container"] else {}
-    fix = case.play("redis", limit=host)
+    evidence = {"run the fix on": "the container's host"} if machine["container"] else {}
+    fix = case.format_playbook("redis", limit=host)
     overcommit = kernel.get("vm.overcommit_memory")
     if redis and overcommit not in (None, "1"):
-        yield case.found(
+        yield case.make_finding(
             "kernel-overcommit",
             host,
             f"vm.overcommit_memory is {overcommit}, so a fork for a snapshot may fail.",
@@ -43,82 +50,86 @@ def _kernel(case, host, machine):
         )
     pages = kernel.get("transparent_hugepage")
     if redis and pages == "always":
-        yield case.found(
+        yield case.make_finding(
             "kernel-hugepages",
             host,
-            "Transparent huge pages are always on, which makes forks slow and memory large.",
+            "Transparent huge pages are always enabled, which increases latency and memory use after a fork.",
             evidence,
             "echo madvise > /sys/kernel/mm/transparent_hugepage/enabled" if evidence else fix,
             severity,
         )
-    reported = case.reported(host, "redis") or {}
+    reported = case.get_observed(host, "redis") or {}
     backlog, limit = reported.get("config", {}).get("tcp-backlog"), kernel.get("net.core.somaxconn")
     if backlog and limit and int(limit) < int(backlog):
-        yield case.found(
+        yield case.make_finding(
             "kernel-somaxconn",
             host,
-            "The kernel cuts the queue of new connections below tcp-backlog.",
+            "net.core.somaxconn limits the connection backlog to less than tcp-backlog.",
             {**evidence, "net.core.somaxconn": f"{limit} connections", "tcp-backlog": f"{backlog} connections"},
             f"sysctl net.core.somaxconn={backlog}" if evidence else fix,
             severity,
         )
 
 
-def _memory(case, host, machine):
+def _check_memory(case, host, machine):
     memory = machine["memory"]
-    # of a container these are the figures of the machine that runs it
+    # In a container, the available memory is that of the container's host.
     if memory["available"] < case.limits["machine_memory_share"] * memory["total"]:
-        yield case.found(
+        yield case.make_finding(
             "machine-memory-low",
             host,
-            "The machine has hardly any memory left.",
+            "The machine is almost out of memory.",
             {"available": size(memory["available"]), "total": size(memory["total"])},
             "ps -eo rss,pid,comm --sort=-rss | head",
         )
     if machine["killed"]:
-        yield case.found(
+        yield case.make_finding(
             "memory-oom-kill",
             host,
-            "The kernel has killed a process for memory within a day.",
+            "The OOM killer has killed a process in the last 24 hours.",
             {"journal": machine["killed"]},
             "journalctl --since=-24h --grep='oom-kill|Out of memory'",
         )
 
 
-def _disks(case):
-    """Each inventory host tells of the folders of its own; two of one machine may share some."""
-    judged = set()
+def _check_disks(case):
+    """Check each directory once per machine, because inventory hosts can share a machine."""
+    checked = set()
     for host, state in case.evidence.items():
         machine = case.want["hosts"][host]["machine"]
         for folder, disk in state.get("machine", {}).get("disks", {}).items():
-            if (machine, folder) not in judged:
-                judged.add((machine, folder))
-                yield from _disk(case, host, folder, disk)
+            if (machine, folder) not in checked:
+                checked.add((machine, folder))
+                yield from _check_disk(case, host, folder, disk)
 
 
-def _disk(case, host, folder, disk):
+def _check_disk(case, host, folder, disk):
     evidence = {
-        "folder": folder,
-        "free": f"{size(disk['free'])} ({share_text(disk['free'], disk['total'])})",
+        "directory": folder,
+        "free": f"{size(disk['free'])} ({format_percent(disk['free'], disk['total'])})",
         "size": size(disk["total"]),
     }
-    fix = f"du -xh --max-depth=1 {word(folder)} | sort -h | tail"
+    fix = f"du -xh --max-depth=1 {quote_word(folder)} | sort -h | tail"
     if disk["read_only"]:
-        yield case.found("disk-read-only", host, f"The disk of {folder} is read-only.", evidence, "dmesg | tail -n 30")
+        yield case.make_finding(
+            "disk-read-only", host, f"The file system of {folder} is read-only.", evidence, "dmesg | tail -n 30"
+        )
     if disk["total"] and disk["free"] <= case.limits["disk_full_share"] * disk["total"]:
-        yield case.found("disk-full", host, f"The disk of {folder} is full.", evidence, fix)
+        yield case.make_finding("disk-full", host, f"The file system of {folder} is full.", evidence, fix)
     elif disk["total"] and disk["free"] < case.limits["disk_low_share"] * disk["total"]:
-        yield case.found("disk-low", host, f"The disk of {folder} fills up.", evidence, fix)
+        yield case.make_finding("disk-low", host, f"The file system of {folder} is low on space.", evidence, fix)
     if disk["files"] and disk["files_free"] <= case.limits["disk_full_share"] * disk["files"]:
-        files = {"folder": folder, "free": f"{disk['files_free']} files", "size": f"{disk['files']} files"}
-        yield case.found("disk-files", host, f"The disk of {folder} takes hardly any more files.", files, fix)
+        inodes = {"directory": folder, "free": f"{disk['files_free']} inodes", "size": f"{disk['files']} inodes"}
+        yield case.make_finding(
+            "disk-files", host, f"The file system of {folder} is almost out of inodes.", inodes, fix
+        )
 
 
-def _clock(case, host, machine):
+def _check_synchronization(case, host, machine):
     clock = machine["clock"]
-    # a container has the clock of the machine that runs it
+    # A container uses its host's clock.
     if clock["synchronized"] is False and not machine["container"]:
-        yield case.found(
+        yield case.make_finding(
             "clock-unsynchronized",
             host,
             "The clock is not synchronized.",
@@ -127,24 +138,24 @@ def _clock(case, host, machine):
         )
 
 
-def _clocks(case):
-    """Compare hosts: how far each is off the controller is known to lie between two bounds."""
+def _check_clock_skew(case):
+    """Compare the hosts' clocks. Each offset from the controller is known only within the bounds {least, most}."""
     bounds = {
-        host: case.evidence[host]["clock"] for host, _machine in case.machines() if "clock" in case.evidence[host]
+        host: case.evidence[host]["clock"] for host, _machine in case.iter_machines() if "clock" in case.evidence[host]
     }
     if len(bounds) < 2:
         return
     behind = min(bounds, key=lambda host: bounds[host]["most"])
     ahead = max(bounds, key=lambda host: bounds[host]["least"])
-    apart = bounds[ahead]["least"] - bounds[behind]["most"]
-    if apart > case.limits["clock_seconds"]:
-        # the one that the controller agrees with is right
-        wrong = max((behind, ahead), key=lambda host: abs(bounds[host]["least"] + bounds[host]["most"]))
-        other = ahead if wrong == behind else behind
-        yield case.found(
+    skew = bounds[ahead]["least"] - bounds[behind]["most"]
+    if skew > case.limits["clock_seconds"]:
+        # Report the host that is further from the controller's clock.
+        skewed = max((behind, ahead), key=lambda host: abs(bounds[host]["least"] + bounds[host]["most"]))
+        other = ahead if skewed == behind else behind
+        yield case.make_finding(
             "clock-differs",
-            wrong,
-            f"Its clock differs from that of {other}.",
-            {"difference": f"at least {seconds_text(apart)}"},
+            skewed,
+            f"The clock differs from the clock on {other}.",
+            {"difference": f"at least {format_duration(skew)}"},
             ENABLE_NTP,
         )

@@ -1,4 +1,4 @@
-"""What is wrong with who belongs to a Redis Cluster, and with how its nodes reach one another. Pure."""
+"""Check the membership of a Redis Cluster and the connections between its nodes. Pure."""
 
 import collections
 import typing
@@ -10,18 +10,22 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Re
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import shape
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, knock
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_port_test,
+    format_redis_cli,
+    join_names,
+)
 
-FAILED = {"fail", "fail?"}
-# In seconds: an answer on the bus takes milliseconds.
-PATIENCE = 1
+FAILURE_FLAGS = {"fail", "fail?"}
+# A reply on the cluster bus normally takes milliseconds.
+BUS_TIMEOUT_SECONDS = 1
 
 
 class Cluster(typing.NamedTuple):
-    """A deployment with slots as its nodes see it together.
+    """A Redis Cluster according to the combined views of its nodes.
 
-    `views` are what its nodes say by their endpoints, `hosts` the inventory host of each endpoint that is declared,
-    `lost` the ids of those that do not run, and `foreign` has for a host that is no part of it why.
+    `views` is {endpoint: NodeView} and `hosts` is {endpoint: inventory host}. `lost` has the IDs of the nodes that are
+    down. `foreign` is {host: error} for the hosts that cannot be members of this cluster.
     """
 
     name: str
@@ -33,21 +37,21 @@ class Cluster(typing.NamedTuple):
     foreign: dict
 
     def host(self, name):
-        """Return the host of a node by its id, or its endpoint where the inventory lacks it."""
+        """Return the inventory host for a node ID, or the node's endpoint if it is not in the inventory."""
         endpoint = self.now.endpoints.get(name) or self.now.strangers.get(name, name)
         return self.hosts.get(endpoint, endpoint)
 
-    def unserved(self):
-        """Return {the id of who served them, or None: slots} of those that nobody serves."""
-        found = collections.defaultdict(list)
+    def find_uncovered_slots(self):
+        """Return the uncovered slots as {ID of the owner that is down, or None if unassigned: slots}."""
+        slots_by_owner = collections.defaultdict(list)
         for slot, owner in enumerate(self.now.owner):
             if owner is None or owner in self.lost:
-                found[owner].append(slot)
-        return found
+                slots_by_owner[owner].append(slot)
+        return slots_by_owner
 
 
-def clusters(case):
-    """Yield each cluster of which a node reported what it sees."""
+def iter_clusters(case):
+    """Yield a Cluster for each cluster deployment in which at least one node responded."""
     for name, deployment in case.want["deployments"].items():
         if not modes.of_deployment(deployment).has_slots:
             continue
@@ -55,79 +59,79 @@ def clusters(case):
         views: dict[str, typing.Any] = {}
         foreign = {}
         for endpoint, host in hosts.items():
-            state = case.reported(host, "redis") or {}
+            state = case.get_observed(host, "redis") or {}
             views[endpoint] = {"answers": bool(state.get("node")), "why": state.get("why", ""), **state.get("node", {})}
         while answering := shape.answering({"nodes": views}):
             try:
                 now = shape.shape(deployment, {"nodes": views})
             except Refused as error:
-                # whom it is about comes first; the others are judged without it
+                # The error starts with the host's name. Exclude that host and evaluate the rest.
                 named = [each for each in answering if text_of(error).startswith(f"{hosts[each]} ")]
                 endpoint = (named or [*answering])[0]
                 foreign[hosts[endpoint]] = str(error)
                 views[endpoint] = {"answers": False, "why": ""}
                 continue
-            # one that nobody could ask may serve all the same
+            # A node that could not be inspected may still be running.
             lost = now.gone | {now.ids.get(endpoint) for endpoint, host in hosts.items() if _is_down(case, host)}
             yield Cluster(name, deployment, answering, hosts, now, lost, foreign)
             break
 
 
 def _is_down(case, host):
-    state = case.reported(host, "redis")
+    state = case.get_observed(host, "redis")
     return bool(state) and state["unit"]["active"] != "active"
 
 
-def server(case, host):
+def get_instance(case, host):
     return case.want["hosts"][host]["redis"]
 
 
-def is_on(case, host, setting):
-    return (case.reported(host, "redis") or {}).get("config", {}).get(setting) == "yes"
+def is_enabled(case, host, setting):
+    return (case.get_observed(host, "redis") or {}).get("config", {}).get(setting) == "yes"
 
 
 def has_open_bus(case, node):
-    """Whether others reach the bus of a node that answers: by the rules that are loaded, and by what it runs with."""
+    """Whether a responding node's cluster bus is protected by neither the loaded firewall rules nor tls-cluster."""
     host = node["host"]
-    guarded = (case.reported(host, "machine") or {}).get("guarded", [])
-    answers = (case.reported(host, "redis") or {}).get("config")
-    return bool(answers) and node["bus_port"] not in guarded and not is_on(case, host, "tls-cluster")
+    firewalled_ports = (case.get_observed(host, "machine") or {}).get("guarded", [])
+    config = (case.get_observed(host, "redis") or {}).get("config")
+    return bool(config) and node["bus_port"] not in firewalled_ports and not is_enabled(case, host, "tls-cluster")
 
 
-def judge(case):
-    """Yield findings."""
-    for cluster in clusters(case):
+def check(case):
+    for cluster in iter_clusters(case):
         for host, why in cluster.foreign.items():
-            fix = cli(server(case, host), "cluster nodes")
-            yield case.found("cluster-foreign", host, f"{why}.", {}, fix)
-        yield from _strangers(case, cluster)
-        yield from _apart(case, cluster)
-        yield from _unreached(case, cluster)
-        yield from _failed(case, cluster)
-        yield from _endpoints(case, cluster)
-        yield from _open(case, cluster)
+            fix = format_redis_cli(get_instance(case, host), "cluster nodes")
+            yield case.make_finding("cluster-foreign", host, f"{why}.", {}, fix)
+        yield from _check_unknown_nodes(case, cluster)
+        yield from _check_membership(case, cluster)
+        yield from _check_bus(case, cluster)
+        yield from _check_cluster_state(case, cluster)
+        yield from _check_addresses(case, cluster)
+        yield from _check_bus_protection(case, cluster)
 
 
-def _strangers(case, cluster):
-    """Members that the inventory lacks: those that are there, and those that are only remembered."""
+def _check_unknown_nodes(case, cluster):
+    """Report members that are not in the inventory, whether they are running or only still listed."""
     first, *_others = cluster.views
     nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
     for each in shape.strangers(cluster.want, {"nodes": cluster.views}):
-        if each.id in cluster.now.endpoints or _is_silent(cluster, each):
+        if each.id in cluster.now.endpoints or _may_be_declared(cluster, each):
             continue
         follows = cluster.now.of.get(each.id)
         evidence = {
             "node": f"{each.id} at {each.endpoint}",
-            "follows": cluster.host(follows) if follows else "",
-            "serves": redis_slots.shown(each.slots) if each.slots else "",
+            "replica of": cluster.host(follows) if follows else "",
+            "slots": redis_slots.shown(each.slots) if each.slots else "",
         }
-        # all within a minute, or those that know it still bring it back; redis-cli --cluster would show it the password
+        # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
+        # password to the unknown node.
         options = case.want["hosts"].get(cluster.hosts[first], {}).get("redis", {}).get("options", [])
         command = " ".join(["redis-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"])
         fix = f"for node in {nodes}; do {command} cluster forget {each.id}; done"
         if each.lost:
-            message = f"The nodes of {cluster.name} still count in one that is gone, and that the inventory lacks."
-            yield case.found("cluster-node-gone", cluster.hosts[first], message, evidence, fix)
+            message = f"{cluster.name} still lists a failed node that is not in the inventory."
+            yield case.make_finding("cluster-node-gone", cluster.hosts[first], message, evidence, fix)
         else:
             message = f"{cluster.name} has a node that is not in the inventory: {each.endpoint}."
             if each.slots:
@@ -135,86 +139,99 @@ def _strangers(case, cluster):
                     "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
                     "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
                 )
-                fix = cli(server(case, cluster.hosts[first]), "cluster nodes")
-            yield case.found("cluster-stranger", cluster.hosts[first], message, evidence, fix)
+                fix = format_redis_cli(get_instance(case, cluster.hosts[first]), "cluster nodes")
+            yield case.make_finding("cluster-stranger", cluster.hosts[first], message, evidence, fix)
 
 
-def _is_silent(cluster, stranger):
-    """Whether it may be a declared node that does not answer, whose address is a name: the others know its number."""
+def _may_be_declared(cluster, unknown):
+    """Whether an unknown node may be an unresponsive inventory node with a DNS name, which peers list by IP address."""
     return any(
-        endpoint not in cluster.now.ids and not literal(address) and stranger.endpoint.endswith(f" {port}")
+        endpoint not in cluster.now.ids and not literal(address) and unknown.endpoint.endswith(f" {port}")
         for endpoint in cluster.hosts
         for address, _sep, port in [endpoint.rpartition(" ")]
     )
 
 
-def _apart(case, cluster):
+def _check_membership(case, cluster):
     for endpoint in cluster.now.apart:
-        message = f"The node is no member of {cluster.name}: the others do not know it, or it does not know them."
-        yield case.found("cluster-apart", cluster.hosts[endpoint], message, {}, case.play("redis"))
+        message = f"The node has not joined {cluster.name}: it and the other nodes do not list each other."
+        yield case.make_finding("cluster-apart", cluster.hosts[endpoint], message, {}, case.format_playbook("redis"))
 
 
-def _unreached(case, cluster):
-    """A node that serves and whose bus others do not reach; one that is down is a finding of its own.
+def _check_bus(case, cluster):
+    """Report running nodes whose bus port is unreachable. Stopped nodes have their own finding.
 
-    It need not be failed for them: as long as it reaches them itself, they hear of it.
+    Such a node need not be flagged as failed, because its outgoing connections still show that it is alive.
     """
     ports = {node["endpoint"]: node["bus_port"] for node in cluster.want["nodes"]}
-    # one that is cut off says more of itself than of the others
+    # Prefer the views of healthy nodes, because an isolated node reports all others as unreachable.
     views = {endpoint: view for endpoint, view in cluster.views.items() if view["ok"]} or cluster.views
     for endpoint, host in cluster.hosts.items():
         name = cluster.now.ids.get(endpoint)
         if (
-            case.serves(host, "redis") is False
+            case.is_responding(host, "redis") is False
             or endpoint in cluster.now.apart
-            # they look for it elsewhere
-            or _elsewhere(cluster, endpoint)
+            # The other nodes use a different address for it, which is reported as cluster-address.
+            or _find_wrong_address(cluster, endpoint)
         ):
             continue
-        without = {
-            cluster.hosts[each]: FAILED & set(known["flags"])
+        flags_by_peer = {
+            cluster.hosts[each]: FAILURE_FLAGS & set(known["flags"])
             for each, view in views.items()
-            if each != endpoint and (known := view["knows"].get(name)) and _is_deaf(view, name, known)
+            if each != endpoint and (known := view["knows"].get(name)) and _is_link_down(view, name, known)
         }
-        if without:
-            [first, *_others], flags = without, sorted(set().union(*without.values()))
-            evidence = {"not reached by": hosts_text(without), "flags": hosts_text(flags)}
-            message = f"Others do not reach the bus of {host}, port {ports[endpoint]}, and the server runs."
-            fix = knock(f"{endpoint.rsplit(' ', 1)[0]} {ports[endpoint]}")
-            yield case.found("cluster-bus-blocked", first, message, evidence, fix)
+        if flags_by_peer:
+            [first, *_others], flags = flags_by_peer, sorted(set().union(*flags_by_peer.values()))
+            evidence = {"unreachable from": join_names(flags_by_peer), "flags": join_names(flags)}
+            message = f"{host} is running, but other nodes cannot reach its cluster bus on port {ports[endpoint]}."
+            fix = format_port_test(f"{endpoint.rsplit(' ', 1)[0]} {ports[endpoint]}")
+            yield case.make_finding("cluster-bus-blocked", first, message, evidence, fix)
 
 
-def _is_deaf(view, name, known):
-    return not known["linked"] or FAILED & set(known["flags"]) or view["unanswered"].get(name, 0) > PATIENCE
+def _is_link_down(view, name, known):
+    return (
+        not known["linked"]
+        or FAILURE_FLAGS & set(known["flags"])
+        or view["unanswered"].get(name, 0) > BUS_TIMEOUT_SECONDS
+    )
 
 
-def _failed(case, cluster):
-    """Nodes that refuse their clients; where slots are missing that is a finding, and this may follow from it."""
-    refuse = [
+def _check_cluster_state(case, cluster):
+    """Report nodes in the state CLUSTERDOWN, unless uncovered slots explain it. Those have their own finding."""
+    down = [
         cluster.hosts[endpoint]
         for endpoint, view in cluster.views.items()
         if not view["ok"] and endpoint not in cluster.now.apart
     ]
-    lacks = bool(cluster.unserved())
-    failed = [host for host in refuse if not (lacks and is_on(case, host, "cluster-require-full-coverage"))]
+    has_uncovered_slots = bool(cluster.find_uncovered_slots())
+    failed = [
+        host for host in down if not (has_uncovered_slots and is_enabled(case, host, "cluster-require-full-coverage"))
+    ]
     if failed:
-        message = f"{hosts_text(failed)} of {cluster.name} refuse{'s' * (len(failed) == 1)} all clients (CLUSTERDOWN)."
-        evidence = {"serve": hosts_text(each for each in map(cluster.hosts.get, cluster.views) if each not in refuse)}
-        fix = cli(server(case, failed[0]), "cluster info")
-        yield case.found("cluster-down", failed[0], message, evidence, fix)
+        message = f"{join_names(failed)} of {cluster.name} reject{'s' * (len(failed) == 1)} all clients (CLUSTERDOWN)."
+        evidence = {
+            "still serving": join_names(each for each in map(cluster.hosts.get, cluster.views) if each not in down)
+        }
+        fix = format_redis_cli(get_instance(case, failed[0]), "cluster info")
+        yield case.make_finding("cluster-down", failed[0], message, evidence, fix)
 
 
-def _endpoints(case, cluster):
+def _check_addresses(case, cluster):
     for endpoint in cluster.views:
-        announced = _elsewhere(cluster, endpoint)
+        announced = _find_wrong_address(cluster, endpoint)
         if announced:
-            message = "The node announces another address than that of the inventory, and clients are sent there."
+            message = "The node announces an address that differs from the inventory, and clients are redirected to it."
             evidence = {"announced": announced, "inventory": endpoint}
-            yield case.found("cluster-address", cluster.hosts[endpoint], message, evidence, case.play("redis"))
+            yield case.make_finding(
+                "cluster-address", cluster.hosts[endpoint], message, evidence, case.format_playbook("redis")
+            )
 
 
-def _elsewhere(cluster, endpoint):
-    """Return where the others take a node to be if that is not where it is. A name is each client's to resolve."""
+def _find_wrong_address(cluster, endpoint):
+    """Return the endpoint that most peers list for a node if it differs from the inventory, otherwise "".
+
+    DNS names are not compared, because each client resolves them itself.
+    """
     name = cluster.now.ids.get(endpoint)
     others = [view["knows"] for other, view in cluster.views.items() if other != endpoint]
     known = collections.Counter(knows[name]["endpoint"] for knows in others if name in knows)
@@ -222,13 +239,15 @@ def _elsewhere(cluster, endpoint):
     return announced if announced != endpoint and literal(endpoint.rsplit(" ", 1)[0]) else ""
 
 
-def _open(case, cluster):
-    """The bus has no password: it is open until a firewall or certificates keep it to the nodes."""
+def _check_bus_protection(case, cluster):
+    """The cluster bus has no password, so only a firewall or TLS certificates can restrict it to the nodes."""
     is_open = {node["host"]: has_open_bus(case, node) for node in cluster.want["nodes"]}
-    plain = [host for host in (cluster.hosts[endpoint] for endpoint in cluster.views) if is_open[host]]
-    if plain:
-        message = f"The bus of {cluster.name} has no password: who reaches it can join, and take slots."
+    exposed = [host for host in (cluster.hosts[endpoint] for endpoint in cluster.views) if is_open[host]]
+    if exposed:
+        message = (
+            f"The cluster bus of {cluster.name} is unprotected: any host that reaches it can join and take over slots."
+        )
         ports = sorted({each["bus_port"] for each in cluster.want["nodes"]})
         members = sorted({each["address"] for each in cluster.want["nodes"]})
-        evidence = {"ports": hosts_text(map(str, ports)), "to be reached by": hosts_text(members)}
-        yield case.found("cluster-bus-open", plain[0], message, evidence, "nft list ruleset")
+        evidence = {"ports": join_names(map(str, ports)), "restrict to": join_names(members)}
+        yield case.make_finding("cluster-bus-open", exposed[0], message, evidence, "nft list ruleset")

@@ -1,28 +1,27 @@
-"""What is wrong with the memory of a server: its limit, eviction, fragmentation, swap. Pure."""
+"""Check a Redis server's memory: maxmemory, eviction, fragmentation and swap. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import size
 from ansible_collections.cistern.core.plugins.module_utils.redis import writes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import FULL_RATIO
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, share_text
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import format_percent, format_redis_cli
 
-# How many keys have to go in the second between the two samples.
-EVICTS = 1
+# Evictions between the two INFO samples that cause a finding.
+MIN_EVICTIONS = 1
 MIN_LIMIT_BYTES = 64 << 20
 # The rest of a machine's memory is left for forks, buffers and the operating system.
 MACHINE_RATIO = 0.75
 
 
-def judge(case):
-    """Yield findings."""
-    for host, want, state in case.having("redis"):
+def check(case):
+    for host, want, state in case.iter_components("redis"):
         if "used_memory" in state.get("info", {}):
-            yield from _limit(case, host, want, state)
-            yield from _waste(case, host, want, state)
-    yield from _machines(case)
+            yield from _check_limit(case, host, want, state)
+            yield from _check_fragmentation_and_swap(case, host, want, state)
+    yield from _check_machine_totals(case)
 
 
 def count_keys(info):
-    """Return how many keys there are, and how many of them have a time to live."""
+    """Return (all keys, keys with a TTL) from the keyspace section of INFO."""
     databases = [
         dict(part.split("=") for part in str(text).split(",")) for name, text in info.items() if name[:2] == "db"
     ]
@@ -34,8 +33,8 @@ def suggest_limit(case, host, may_lower=False):
 
     If there is no such value, the command only lists the largest keys.
     """
-    want, memory = case.want["hosts"][host], case.reported(host, "machine")["memory"]
-    info = case.reported(host, "redis").get("info", {})
+    want, memory = case.want["hosts"][host], case.get_observed(host, "machine")["memory"]
+    info = case.get_observed(host, "redis").get("info", {})
     used, limit = info.get("used_memory", 0), 0 if may_lower else info.get("maxmemory", 0)
     others = [each for other, each in _get_limits(case, host).items() if other != host]
     budget = MACHINE_RATIO * memory["total"]
@@ -44,9 +43,9 @@ def suggest_limit(case, host, may_lower=False):
     megabytes = int(ceiling if may_lower else min(ceiling, max(2 * used, 2 * limit, MIN_LIMIT_BYTES))) >> 20
     if not used or megabytes << 20 <= max(limit, used / FULL_RATIO):
         advice = "The machine has too little memory for a suitable maxmemory. Delete keys or add memory."
-        return {"recovery": advice}, cli(want["redis"], "--bigkeys")
+        return {"recovery": advice}, format_redis_cli(want["redis"], "--bigkeys")
     advice = f"The command is temporary. Also set maxmemory: {megabytes}mb in the inventory and run the playbook."
-    return {"recovery": advice}, cli(want["redis"], f"config set maxmemory {megabytes}mb")
+    return {"recovery": advice}, format_redis_cli(want["redis"], f"config set maxmemory {megabytes}mb")
 
 
 def _get_limits(case, host):
@@ -54,58 +53,61 @@ def _get_limits(case, host):
     hosts = case.want["hosts"]
     return {
         other: state.get("info", {}).get("maxmemory", 0)
-        for other, _want, state in case.having("redis")
+        for other, _want, state in case.iter_components("redis")
         if hosts[other]["machine"] == hosts[host]["machine"]
     }
 
 
-def _limit(case, host, want, state):
+def _check_limit(case, host, want, state):
     info = state["later"]
     used, limit, policy = info["used_memory"], info["maxmemory"], info["maxmemory_policy"]
     keys, expires = count_keys(info)
     evidence = {
         "used_memory": size(used),
-        "maxmemory": f"{size(limit)} ({share_text(used, limit)} used)" if limit else "0, no limit",
+        "maxmemory": f"{size(limit)} ({format_percent(used, limit)} used)" if limit else "0, no limit",
         "maxmemory-policy": policy,
-        "keys": f"{keys}, {expires} with a time to live",
+        "keys": f"{keys}, {expires} with a TTL",
     }
-    advice, raises = suggest_limit(case, host)
+    advice, fix = suggest_limit(case, host)
     evidence |= advice
     if not limit:
         message = "maxmemory is 0, so the server can use all of the machine's memory."
-        yield case.found("memory-unlimited", host, message, evidence, raises)
+        yield case.make_finding("memory-unlimited", host, message, evidence, fix)
         return
     is_near_limit = used >= case.limits["memory_share"] * limit
     if writes.is_out_of_memory(info, keys, expires):
         message = "The server has reached maxmemory and cannot evict keys, so writes fail (OOM)."
-        yield case.found("memory-full", host, message, evidence, raises)
+        yield case.make_finding("memory-full", host, message, evidence, fix)
     elif is_near_limit and not writes.can_evict(info, expires):
         message = "The server is close to maxmemory and cannot evict keys, so writes will fail soon."
-        yield case.found("memory-near-limit", host, message, evidence, raises)
+        yield case.make_finding("memory-near-limit", host, message, evidence, fix)
     elif is_near_limit:
-        yield case.found("memory-at-limit", host, "The cache is full and evicts keys as needed.", evidence, raises)
+        yield case.make_finding("memory-at-limit", host, "The cache is full and evicts keys as needed.", evidence, fix)
     evicted = info["evicted_keys"] - state["info"]["evicted_keys"]
-    if evicted >= EVICTS:
-        evidence = {**evidence, "evicted": f"{evicted} keys in {state['seconds']} s, {info['evicted_keys']} in all"}
-        yield case.found("memory-evicting", host, "The server is evicting keys.", evidence, raises)
+    if evicted >= MIN_EVICTIONS:
+        evidence = {**evidence, "evicted": f"{evicted} keys in {state['seconds']} s, {info['evicted_keys']} in total"}
+        yield case.make_finding("memory-evicting", host, "The server is evicting keys.", evidence, fix)
     if keys >= case.limits["keys_without_ttl_keys"] and keys - expires > case.limits["keys_without_ttl_share"] * keys:
-        # where nothing is evicted, they fill the memory for good
+        # Only the allkeys-* policies evict keys without a TTL.
         severity = "" if policy.startswith("allkeys-") else "warning"
-        evidence = {"keys": f"{keys} keys", "without": f"{keys - expires} keys ({share_text(keys - expires, keys)})"}
-        yield case.found(
+        evidence = {
+            "keys": f"{keys} keys",
+            "without a TTL": f"{keys - expires} keys ({format_percent(keys - expires, keys)})",
+        }
+        yield case.make_finding(
             "keys-without-ttl",
             host,
-            "Many keys have no time to live, and stay until they are evicted.",
+            "Many keys have no TTL, so they stay in memory until they are deleted or evicted.",
             evidence,
-            cli(want, "--scan --pattern '*' | head"),
+            format_redis_cli(want, "--scan --pattern '*' | head"),
             severity,
         )
 
 
-def _waste(case, host, want, state):
+def _check_fragmentation_and_swap(case, host, want, state):
     info, limits = state["info"], case.limits
-    lost = info["used_memory_rss"] - info["used_memory"]
-    if lost > limits["fragmentation_mb"] * (1 << 20) and info["used_memory_rss"] > (
+    overhead = info["used_memory_rss"] - info["used_memory"]
+    if overhead > limits["fragmentation_mb"] * (1 << 20) and info["used_memory_rss"] > (
         limits["fragmentation_ratio"] * info["used_memory"]
     ):
         evidence = {
@@ -113,25 +115,27 @@ def _waste(case, host, want, state):
             "used_memory": size(info["used_memory"]),
             "used_memory_rss": size(info["used_memory_rss"]),
         }
-        fix = cli(want, "memory purge")
-        yield case.found("memory-fragmented", host, "Much memory is lost to fragmentation.", evidence, fix)
+        fix = format_redis_cli(want, "memory purge")
+        yield case.make_finding("memory-fragmented", host, "Memory fragmentation is high.", evidence, fix)
     if state["swapped"]:
         evidence = {"in swap": size(state["swapped"]), "used_memory": size(info["used_memory"])}
-        yield case.found(
+        yield case.make_finding(
             "memory-swapped",
             host,
-            "Part of the server lies in swap, so that commands wait for a disk.",
+            "Part of the server's memory is swapped out, which slows down commands.",
             evidence,
             "free --human; vmstat 1 5",
         )
 
 
-def _machines(case):
+def _check_machine_totals(case):
     """Compare the sum of the limits on each machine with its memory."""
-    for host, machine in case.machines("redis"):
+    for host, machine in case.iter_machines("redis"):
         limits = _get_limits(case, host)
         if sum(limits.values()) > machine["memory"]["total"]:
             largest = max(limits, key=limits.__getitem__)
             advice, fix = suggest_limit(case, largest, may_lower=True)
             evidence = {"maxmemory": size(sum(limits.values())), "memory": size(machine["memory"]["total"]), **advice}
-            yield case.found("memory-over-machine", largest, "maxmemory exceeds the machine's memory.", evidence, fix)
+            yield case.make_finding(
+                "memory-over-machine", largest, "maxmemory exceeds the machine's memory.", evidence, fix
+            )

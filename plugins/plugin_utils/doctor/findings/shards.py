@@ -1,89 +1,104 @@
-"""What is wrong with the keys of a Redis Cluster: slots that nobody serves, what the loss of a machine costs. Pure."""
+"""Check a Redis Cluster's slot coverage, replica placement and settings. Pure."""
 
 import collections
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import count_text
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import cli, hosts_text, share_text
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import clusters, is_on, server
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
+    format_percent,
+    format_redis_cli,
+    join_names,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import (
+    get_instance,
+    is_enabled,
+    iter_clusters,
+)
 
-# What all nodes have to agree on: who is gone, and what is refused then.
-SETTINGS = ("cluster-node-timeout", "cluster-require-full-coverage")
-MOST = 8
-
-
-def judge(case):
-    """Yield findings."""
-    for cluster in clusters(case):
-        yield from _unserved(case, cluster)
-        yield from _open(case, cluster)
-        yield from _stray(case, cluster)
-        yield from _epochs(case, cluster)
-        yield from _uncopied(case, cluster)
-        yield from _beside(case, cluster)
-        yield from _majority(case, cluster)
-        yield from _settings(case, cluster)
+# These must be equal on all nodes, because they determine when a node fails and which commands are then rejected.
+SHARED_SETTINGS = ("cluster-node-timeout", "cluster-require-full-coverage")
+MAX_RANGES_PER_COMMAND = 8
 
 
-def _first(cluster):
+def check(case):
+    for cluster in iter_clusters(case):
+        yield from _check_coverage(case, cluster)
+        yield from _check_migrations(case, cluster)
+        yield from _check_stray_keys(case, cluster)
+        yield from _check_epochs(case, cluster)
+        yield from _check_replica_count(case, cluster)
+        yield from _check_replica_placement(case, cluster)
+        yield from _check_primary_placement(case, cluster)
+        yield from _check_settings(case, cluster)
+
+
+def _get_first_host(cluster):
     return cluster.hosts[next(iter(cluster.views))]
 
 
-def _unserved(case, cluster):
-    lost = cluster.unserved()
+def _check_coverage(case, cluster):
+    lost = cluster.find_uncovered_slots()
     if lost:
         missing = redis_slots.ranges(slot for slots in lost.values() for slot in slots)
-        whole = is_on(case, _first(cluster), "cluster-require-full-coverage")
+        needs_full_coverage = is_enabled(case, _get_first_host(cluster), "cluster-require-full-coverage")
         evidence = {
-            "were served by": hosts_text(cluster.host(name) for name in lost if name),
-            "the other slots": "are refused too, by cluster-require-full-coverage" if whole else "are served",
+            "last owner": join_names(cluster.host(name) for name in lost if name),
+            "other slots": "also unavailable, because of cluster-require-full-coverage"
+            if needs_full_coverage
+            else "available",
         }
-        message = f"Nobody serves {redis_slots.shown(missing)} of {cluster.name}."
-        yield case.found("cluster-slots-unserved", _first(cluster), message, evidence, case.play("redis"))
+        message = f"No running node serves {redis_slots.shown(missing)} of {cluster.name}."
+        yield case.make_finding(
+            "cluster-slots-unserved", _get_first_host(cluster), message, evidence, case.format_playbook("redis")
+        )
 
 
-def _open(case, cluster):
+def _check_migrations(case, cluster):
     evidence = {}
     for endpoint, view in cluster.views.items():
         marked = collections.defaultdict(list)
         for mark in view["open"]:
             marked[mark["state"], mark["node"]].append(mark["slot"])
-        ways = {"migrating": "to", "importing": "from"}
+        directions = {"migrating": "to", "importing": "from"}
         lines = [
-            f"{redis_slots.shown(redis_slots.ranges(slots))} {state} {ways[state]} {cluster.host(name)}"
+            f"{redis_slots.shown(redis_slots.ranges(slots))} {state} {directions[state]} {cluster.host(name)}"
             for (state, name), slots in marked.items()
         ]
         if lines:
             evidence[cluster.hosts[endpoint]] = lines
     if evidence:
-        message = f"Slots of {cluster.name} are half way from one node to another: a run moves them, or was stopped."
+        message = f"A slot migration in {cluster.name} is in progress or was interrupted."
         first, *_others = evidence
-        yield case.found("cluster-slots-open", first, message, evidence, case.play("redis"))
+        yield case.make_finding("cluster-slots-open", first, message, evidence, case.format_playbook("redis"))
 
 
-def _stray(case, cluster):
-    """Marked as on their way, they are a run's business: it brings both halves of a slot together."""
+def _check_stray_keys(case, cluster):
+    """The command marks the slots as importing. The playbook then moves the keys to the slots' owner."""
     for endpoint, view in cluster.views.items():
         slots = redis_slots.expanded(view.get("stray", []))
         if slots:
             host, owner = cluster.hosts[endpoint], cluster.now.owner[slots[0]]
-            message = "The server has keys of slots that it does not serve: no client finds them, and they take memory."
+            message = (
+                "The server has keys in slots that it does not own. They use memory, but clients cannot read them."
+            )
             evidence = {
                 "slots": redis_slots.shown(view["stray"]),
                 "served by": cluster.host(owner),
-                "afterwards": case.play("redis"),
+                "after the fix, run": case.format_playbook("redis"),
             }
-            mark = cli(server(case, host), f"cluster setslot $slot importing {owner}")
-            # a command has an end; the next look finds the rest
-            same = redis_slots.ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[:MOST]
-            texts = [f"$(seq {text.replace('-', ' ')})" if "-" in text else text for text in same]
+            mark = format_redis_cli(get_instance(case, host), f"cluster setslot $slot importing {owner}")
+            # Keep the command short. The next run of the doctor reports the remaining slots.
+            ranges = redis_slots.ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
+                :MAX_RANGES_PER_COMMAND
+            ]
+            texts = [f"$(seq {text.replace('-', ' ')})" if "-" in text else text for text in ranges]
             fix = f"for slot in {' '.join(texts)}; do {mark}; done"
-            yield case.found("cluster-keys-stray", host, message, evidence, fix)
+            yield case.make_finding("cluster-keys-stray", host, message, evidence, fix)
 
 
-def _epochs(case, cluster):
-    """The claim of the higher epoch wins a slot; between equal ones the nodes may never agree."""
+def _check_epochs(case, cluster):
+    """The higher configuration epoch wins a slot conflict, so nodes with equal epochs may never agree."""
     serving = set(cluster.now.primaries())
     epochs = collections.defaultdict(list)
     for endpoint, view in cluster.views.items():
@@ -91,59 +106,61 @@ def _epochs(case, cluster):
             epochs[view["knows"][view["id"]]["epoch"]].append(cluster.hosts[endpoint])
     for epoch, hosts in epochs.items():
         if len(hosts) > 1:
-            message = f"{hosts_text(hosts)} have the same epoch, so that their claims to a slot are equal."
-            fix = cli(server(case, hosts[0]), "cluster bumpepoch")
-            yield case.found("cluster-epochs", hosts[0], message, {"epoch": str(epoch)}, fix)
+            message = f"{join_names(hosts)} have the same configuration epoch, so a slot conflict cannot be resolved."
+            fix = format_redis_cli(get_instance(case, hosts[0]), "cluster bumpepoch")
+            yield case.make_finding("cluster-epochs", hosts[0], message, {"epoch": str(epoch)}, fix)
 
 
-def _uncopied(case, cluster):
+def _check_replica_count(case, cluster):
     wanted = cluster.want["replicas"]
-    # slots whose primary is gone are told
+    # A primary that is down is reported as cluster-slots-unserved.
     for name in [each for each in cluster.now.primaries() if each not in cluster.lost]:
         host, served = cluster.host(name), cluster.now.served(name)
-        there = [each for each, of in cluster.now.of.items() if of == name and each not in cluster.lost]
-        if len(there) < wanted and host in case.want["hosts"]:
-            share = share_text(len(served), redis_slots.COUNT)
-            lost = "" if there else f": its loss is that of {share} of the slots"
-            message = f"The primary {host} has {len(there)} of {count_text(wanted, 'replica')}{lost}."
+        replicas = [each for each, primary in cluster.now.of.items() if primary == name and each not in cluster.lost]
+        if len(replicas) < wanted and host in case.want["hosts"]:
+            share = format_percent(len(served), redis_slots.COUNT)
+            consequence = "" if replicas else f". If it fails, {share} of the slots become unavailable"
+            message = f"The primary {host} has {len(replicas)} of {count_text(wanted, 'replica')}{consequence}."
             evidence = {
                 "slots": redis_slots.shown(redis_slots.ranges(served)),
-                "replicas": hosts_text(map(cluster.host, there)),
+                "replicas": join_names(map(cluster.host, replicas)),
             }
-            yield case.found("cluster-replicas-missing", host, message, evidence, case.play("redis"))
+            yield case.make_finding("cluster-replicas-missing", host, message, evidence, case.format_playbook("redis"))
 
 
-def _beside(case, cluster):
+def _check_replica_placement(case, cluster):
     now = cluster.now
     follows = {
         now.endpoints[name]: now.endpoints.get(of, "") for name, of in now.of.items() if of and name in now.endpoints
     }
     for replica, primary in placement.beside(cluster.want["nodes"], follows, "machine"):
         host, of = cluster.hosts[replica], cluster.hosts[primary]
-        message = f"The replica stands on the machine of its primary {of}: what both have is lost with it."
-        yield case.found("cluster-replica-beside", host, message, {}, case.play("redis"))
+        message = f"The replica is on the same machine as its primary {of}, so one machine failure loses both copies."
+        yield case.make_finding("cluster-replica-beside", host, message, {}, case.format_playbook("redis"))
 
 
-def _majority(case, cluster):
-    """A failover needs more than half of the primaries; earlier ones may have brought them together."""
+def _check_primary_placement(case, cluster):
+    """A failover needs a majority of the primaries. Earlier failovers may have moved them to one machine."""
     primaries = cluster.now.primaries()
     machines = {cluster.now.ids.get(node["endpoint"]): node["machine"] for node in cluster.want["nodes"]}
     count = collections.Counter(machines[name] for name in primaries if name in machines)
     machine, most = max(count.items(), key=lambda each: each[1], default=("", 0))
     if 2 * most >= len(primaries) > 1:
         hosts = [cluster.host(name) for name in primaries if machines.get(name) == machine]
-        message = f"Without the machine of {hosts_text(hosts)} nobody can fail over: it has {most} of {len(primaries)} "
-        message += "primaries."
+        message = f"The machine of {join_names(hosts)} has {most} of {len(primaries)} primaries. "
+        message += "If it fails, automatic failover is impossible."
         evidence = {"machine": machine.split(" ")[0]}
-        yield case.found("cluster-machine-majority", hosts[0], message, evidence, case.play("redis"))
+        yield case.make_finding("cluster-machine-majority", hosts[0], message, evidence, case.format_playbook("redis"))
 
 
-def _settings(case, cluster):
-    for setting in SETTINGS:
+def _check_settings(case, cluster):
+    for setting in SHARED_SETTINGS:
         values = {
-            host: case.reported(host, "redis").get("config", {}).get(setting)
+            host: case.get_observed(host, "redis").get("config", {}).get(setting)
             for host in map(cluster.hosts.get, cluster.views)
         }
         if len(set(values.values())) > 1:
             message = f"The nodes of {cluster.name} have different values of {setting}."
-            yield case.found("cluster-settings", _first(cluster), message, values, case.play("redis"))
+            yield case.make_finding(
+                "cluster-settings", _get_first_host(cluster), message, values, case.format_playbook("redis")
+            )

@@ -1,28 +1,30 @@
 """Findings for a Redis server that `systemctl start` cannot start. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import word
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import quote_word
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import members, memory, replication
 
 
 def describe_block(case, host, blocked):
     """No command overrides the guard, because that can overwrite the newest copy of the data."""
-    fix = case.converge(host, "--check")
+    fix = case.format_converge(host, "--check")
     recovery = "The command shows which data is at risk, and how to keep it or confirm its loss."
     if peers := [peer for peer in blocked["waits_for"] if "redis" in case.want["hosts"].get(peer, {})]:
-        start = word(f"systemctl start {word(case.want['hosts'][peers[0]]['redis']['unit'])}")
-        fix = f"ansible {case.want['inventory']} {word(peers[0])} --become -m ansible.builtin.command -a {start}"
+        start = quote_word(f"systemctl start {quote_word(case.want['hosts'][peers[0]]['redis']['unit'])}")
+        fix = f"ansible {case.want['inventory']} {quote_word(peers[0])} --become -m ansible.builtin.command -a {start}"
         recovery = f"Start {peers[0]}. systemd then retries the blocked start automatically."
     message = "The start guard has blocked the server's start, to protect newer data."
-    return case.found("redis-start-blocked", host, message, {"reason": blocked["message"], "recovery": recovery}, fix)
+    return case.make_finding(
+        "redis-start-blocked", host, message, {"reason": blocked["message"], "recovery": recovery}, fix
+    )
 
 
 def describe_corruption(case, host, want, corruption):
     """Each command that changes the files first keeps the originals."""
-    unit, entries = word(want["unit"]), " ".join(map(word, corruption["entries"]))
-    template = word(f"{want['folder']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
+    unit, entries = quote_word(want["unit"]), " ".join(map(quote_word, corruption["entries"]))
+    template = quote_word(f"{want['folder']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
     prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
-    check = f"redis-check-{corruption['format']} {word(corruption['file'])}"
+    check = f"redis-check-{corruption['format']} {quote_word(corruption['file'])}"
     is_redundant = host in replication.find_redundant_hosts(case)
     if modes.of(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
         fix = check
@@ -31,7 +33,9 @@ def describe_corruption(case, host, want, corruption):
         fix = f'{prepare} && mv {entries} "$kept" && {start}'
         recovery = "The command moves the files aside. The server then copies the data from a running member."
     elif corruption["format"] == "aof":
-        fix = f'{prepare} && cp -a {entries} "$kept" && redis-check-aof --fix {word(corruption["file"])} && {start}'
+        fix = (
+            f'{prepare} && cp -a {entries} "$kept" && redis-check-aof --fix {quote_word(corruption["file"])} && {start}'
+        )
         recovery = (
             "The command keeps a copy and, after a prompt, truncates the AOF. All writes after the damaged position "
             "are lost. If a stopped member has the data, start it instead and rerun the doctor."
@@ -43,7 +47,7 @@ def describe_corruption(case, host, want, corruption):
             "files aside, start the server and restore a backup (docs/redis-restore.md)."
         )
     evidence = {"error": corruption["error"], "recovery": recovery}
-    return case.found("redis-data-corrupt", host, f"Redis cannot load {corruption['file']}.", evidence, fix)
+    return case.make_finding("redis-data-corrupt", host, f"Redis cannot load {corruption['file']}.", evidence, fix)
 
 
 def _has_running_copy(case, host, is_redundant):
@@ -53,6 +57,6 @@ def _has_running_copy(case, host, is_redundant):
         return False
     if mode.has_slots:
         # A primary with a running replica becomes redundant at the automatic failover.
-        own = [cluster for cluster in members.clusters(case) if cluster.name == deployment["name"]]
-        return is_redundant and not any(cluster.unserved() for cluster in own)
-    return any(memory.count_keys(info)[0] for info in replication.infos(case, deployment).values())
+        own = [cluster for cluster in members.iter_clusters(case) if cluster.name == deployment["name"]]
+        return is_redundant and not any(cluster.find_uncovered_slots() for cluster in own)
+    return any(memory.count_keys(info)[0] for info in replication.collect_info(case, deployment).values())
