@@ -81,7 +81,7 @@ def _group_by_file(hosts, inventory):
 
 
 def file(host, inventory, deployments, baseline, cluster=None, policies=None):
-    """Return {path, owner, group, values, notes, ca, policy} for a host's .env file. Raises InvalidVariables with all errors.
+    """Return {path, owner, group, values, notes, ca, policy} for a host's .env file. Raises InvalidVariables.
 
     `deployments`, `cluster` and `policies` come from redis_check, citus_check and cache_check, and may be empty. `ca`
     is the path for the Citus CA certificate, or "" if the application does not verify the server. `policy` is {path,
@@ -254,7 +254,7 @@ def _select_node(name, nodes, host):
 
 
 def _resolve_reachable_address(host, node, inventory):
-    """Return the node with an address that `host` can reach. Raises InvalidVariables for a remote, loopback-only node."""
+    """Return the node with an address that `host` can reach. A remote, loopback-only node is an error."""
     bind = read(inventory, node["host"], "redis_bind", ["127.0.0.1"])
     local = [str(address).lstrip("-") for address in bind]
     if not all(is_loopback(address) for address in local):
