@@ -38,7 +38,7 @@ WALKER = """
 import json, os, select, sys, time
 sys.path.insert(0, "/tmp/cistern-bench")
 from cistern.cache import key_patterns as keys
-from cistern.redis import local_client as connection
+from cistern.redis import connection
 from cistern.cache.inspect import key_stats as tally, walk
 job = json.loads(sys.stdin.readline())
 os.nice(10)

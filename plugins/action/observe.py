@@ -1,7 +1,8 @@
-"""Render the files of all that runs on a machine, and observe it once: whether they are there and in effect."""
+"""Render the files of all components of a host, then inspect the host with one module call."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.module_utils.host.files import differs_by_marks
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args as citus
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
@@ -10,11 +11,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_a
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
 
 
-def _units_of(role):
+def _make_unit_renderer(role):
     return lambda action, task_vars, args: {**args, "files": rendered(action, task_vars, args["files"], role)}
 
 
-def _as_it_is(_action, _task_vars, args):
+def _pass_through(_action, _task_vars, args):
     return args
 
 
@@ -22,17 +23,17 @@ PARTS = {
     "instance": redis.instance,
     "sentinel": redis.sentinel,
     "node": citus.node,
-    "cluster": _as_it_is,
-    "tables": _as_it_is,
-    "cache": _units_of("cache"),
-    "backup": _units_of("redis"),
-    "node_backup": _units_of("citus"),
-    "exporters": _units_of("monitoring"),
-    "firewall": _units_of("firewall"),
+    "cluster": _pass_through,
+    "tables": _pass_through,
+    "cache": _make_unit_renderer("cache"),
+    "backup": _make_unit_renderer("redis"),
+    "node_backup": _make_unit_renderer("citus"),
+    "exporters": _make_unit_renderer("monitoring"),
+    "firewall": _make_unit_renderer("firewall"),
 }
 
 
-# By what a host has reported, and what a role passes beside it: whether a run has something to do there.
+# {component: function(observation, requirements)}. Each function returns whether the component needs changes.
 DUE = {
     "packages": packages.are_due,
     "instance": packages.instance_is_due,
@@ -40,7 +41,7 @@ DUE = {
     "node": citus_due.is_due,
     "cache": lambda observed, args: args["has_files"] or observed["cache"]["differs"],
     "backup": lambda observed, _args: observed["backup"]["differs"],
-    # where none is declared any more
+    # Backup jobs that are installed but no longer declared.
     "backup_left": lambda observed, args: any(args["unit"] + "@" in path for path in observed["facts"]["programs"]),
     "exporters": lambda observed, _args: observed["exporters"]["differs"],
     "firewall": lambda observed, _args: observed["firewall"]["differs"],
@@ -48,7 +49,7 @@ DUE = {
 }
 
 
-def _health_options(args, task_vars):
+def _select_health_checks(args, task_vars):
     """Return options that make one host of each deployment check all of it, including hosts excluded by --limit."""
     host, batch = task_vars["inventory_hostname"], task_vars["ansible_play_batch"]
     options: dict = {}
@@ -67,8 +68,8 @@ def _health_options(args, task_vars):
 class ActionModule(ReportingAction):
     """Takes `requests`, a list of dictionaries with the module's options, and merges them.
 
-    Each part has the form that the action of its own module takes. A request may also have `due`, which is {part: the
-    second argument of its function in DUE}. The result's `due` is {part: whether the host needs changes}.
+    Each component has the form that the action of its own module takes. A request may also have `due`, which is
+    {component: the requirements for its function in DUE}. The result's `due` is {component: whether it needs changes}.
     """
 
     def execute(self, args, task_vars):
@@ -79,12 +80,38 @@ class ActionModule(ReportingAction):
         due = {name: value for request in requests for name, value in request.get("due", {}).items()}
         files = args.get("files", [])
         args |= {name: PARTS[name](self, task_vars, args[name]) for name in args.keys() & PARTS.keys()}
-        args |= {"files": [file["path"] for file in files], **_health_options(args, task_vars)}
-        result = super().execute(args, task_vars)
+        args |= {"files": [file["path"] for file in files], **_select_health_checks(args, task_vars)}
+        result = super().execute(dict(args), task_vars)
+        if result.get("needs_redis_py"):
+            result = self._install_redis_py_and_observe(args, task_vars)
         if "facts" in result:
             result["facts"]["differing_files"] = self._find_differing(files, result["facts"], task_vars)
             result["due"] = {name: bool(DUE[name](result, each)) for name, each in due.items()}
         return result
+
+    def _install_redis_py_and_observe(self, args, task_vars):
+        """Return the observation of a host that has Redis without python3-redis, or a failure.
+
+        The role's own package task comes too late: the data-safety checks before it need the state of the servers.
+        """
+        # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
+        if task_vars["ansible_check_mode"] or self._task.get_play().check_mode:
+            return {"failed": True, "msg": UNINSPECTED.format(f"Redis on {task_vars['inventory_hostname']}")}
+        environment = self._task.environment or []
+        # Otherwise Ubuntu's needrestart could restart a server whose libraries were upgraded earlier.
+        self._task.environment = [
+            *(environment if isinstance(environment, list) else [environment]),
+            {"NEEDRESTART_SUSPEND": "1"},
+        ]
+        # The package lists are usually current enough, and an update fails if any repository is unavailable.
+        for update_cache in (False, True):
+            options = {"install_recommends": False, "update_cache": update_cache, "lock_timeout": 600}
+            apt = self._execute_module("ansible.legacy.apt", {"name": "python3-redis", **options}, task_vars=task_vars)
+            result = super().execute(dict(args), task_vars)
+            if not result.get("needs_redis_py"):
+                return {**result, "changed": True, "steps": ["[REDIS_LIBRARY_INSTALL] install python3-redis"]}
+        reason = f"The installation failed: {apt.get('msg')}" if apt.get("failed") else "The package is installed."
+        return {**result, "msg": f"{result['msg']} {reason}"}
 
     def _find_differing(self, files, host_facts, task_vars):
         """Return the paths of the apt files that differ. A source may depend on the release, which is now known."""

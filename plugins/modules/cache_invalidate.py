@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache import invalida
 from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import databases
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.redis import local_client as connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 
 DOCUMENTATION = r"""

@@ -7,7 +7,7 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import survey
-from ansible_collections.cistern.core.plugins.module_utils.redis import local_client as connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
     elect,
     observe_shard,

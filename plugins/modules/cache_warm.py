@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.host import folders
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
 
 DOCUMENTATION = r"""
 module: cache_warm
@@ -251,7 +251,7 @@ def main():
         if module.check_mode:
             check(module, job)
         module.exit_json(**{"changed": False, "primary": True, **run(module, job, folder)})
-    except (resp.Refused, warm_worker.Lost, OSError) as error:
+    except (resp.Refused, resp.LibraryMissing, warm_worker.Lost, OSError) as error:
         module.fail_json(msg=with_default("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 

@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis as doctor_redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor import sentinel as doctor_sentinel
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
 module: doctor_probe
@@ -137,7 +138,10 @@ def observe(params):
         parts["citus"] = lambda: doctor_citus.observe(params["citus"], sockets)
     with ThreadPoolExecutor(max_workers=len(parts)) as pool:
         futures = {name: pool.submit(part) for name, part in parts.items()}
-        evidence = {name: future.result() for name, future in futures.items()}
+        skipped = [name for name, future in futures.items() if isinstance(future.exception(), LibraryMissing)]
+        evidence = {name: future.result() for name, future in futures.items() if name not in skipped}
+    if skipped:
+        evidence["needs_redis_py"] = skipped
     evidence["machine"]["clock"].update(begun=begun, ended=time.time())
     return evidence
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Ask a machine, in one exchange, what it is and whether what runs on it is what the inventory says."""
+"""Gather a host's facts and detect drift in all of its components, in one module call."""
 
 import os
 
@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.options 
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import wanted as wanted_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL
@@ -18,55 +19,58 @@ from ansible_collections.cistern.core.plugins.module_utils.units.options import 
 
 DOCUMENTATION = r"""
 module: observe
-short_description: Ask a machine what it is, and whether what runs there is what the inventory says
+short_description: Gather a host's facts and detect configuration drift
 description:
-  - Reads only. It reports the facts of the machine, and of each part that is named whether a run would change it.
-  - What cannot be planned now counts as a difference; the module that makes the change reports why.
-  - Used through the action of the same name, which renders the files.
+  - Returns the facts of the host, and for each requested component whether a run would change it.
+  - The module is read-only.
+  - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.
+  - The action plugin of the same name renders the files. If Redis cannot be inspected because C(python3-redis) is
+    missing, the action installs that package and repeats the inspection. In check mode it fails instead.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   packages: {description: Packages to look for., type: list, elements: str, default: []}
   files: {description: Files to look for., type: list, elements: str, default: []}
-  claims: {description: What the machine must have free., type: dict, default: {}}
-  instance: {description: A Redis instance. Its options are those of M(cistern.core.redis_config)., type: dict}
+  claims: {description: "Resources that must be available on the host, such as ports.", type: dict, default: {}}
+  instance: {description: A Redis instance. Takes the options of M(cistern.core.redis_config)., type: dict}
   probe: {description: Whether to check the availability of the whole Redis deployment., type: bool, default: false}
-  citus_health: {description: "A health check. Its options are those of M(cistern.core.citus_health).", type: dict}
-  sentinel: {description: A Sentinel. Its options are those of M(cistern.core.redis_sentinel)., type: dict}
-  node: {description: A Citus node. Its options are those of M(cistern.core.citus_server)., type: dict}
-  cluster: {description: "Nodes, on the coordinator. Its options are those of M(cistern.core.citus_node).", type: dict}
-  tables: {description: "Tables, on the coordinator. Its options are those of M(cistern.core.citus_table).", type: dict}
-  cache: {description: Programs of a cache. Its options are those of M(cistern.core.systemd_units)., type: dict}
-  backup: {description: Backups of an instance. Its options are those of M(cistern.core.systemd_units)., type: dict}
-  node_backup: {description: Backups of a node. Its options are those of M(cistern.core.systemd_units)., type: dict}
-  exporters: {description: What watches. Its options are those of M(cistern.core.systemd_units)., type: dict}
-  firewall: {description: Its rules. Its options are those of M(cistern.core.systemd_units)., type: dict}
+  citus_health: {description: A Citus health check. Takes the options of M(cistern.core.citus_health)., type: dict}
+  sentinel: {description: A Sentinel. Takes the options of M(cistern.core.redis_sentinel)., type: dict}
+  node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}
+  cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
+  tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
+  cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  exporters: {description: Monitoring services. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  firewall: {description: Firewall rules. Takes the options of M(cistern.core.systemd_units)., type: dict}
 """
 EXAMPLES = r"""
-- name: Observe the machine
+- name: Inspect the host
   cistern.core.observe:
     packages: [redis-server, redis-tools]
 """
 RETURN = r"""
-facts: {description: What the machine is and has., type: dict, returned: always}
+facts: {description: "The host's operating system, memory, packages and files.", type: dict, returned: success}
 instance:
-  description: "C(differs), C(notes), C(health), C(role) in its deployment, and C(unavailable) with O(probe)."
+  description: "C(differs), C(notes), C(health), the instance's replication C(role), and C(unavailable) with O(probe)."
   type: dict
-  returned: where one is named
-sentinel: {description: "C(differs), C(notes), C(health).", type: dict, returned: where one is named}
+  returned: when requested
+sentinel: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node:
-  description: "C(differs), C(notes), its own C(facts), C(tls), C(database), C(free_bytes)."
+  description: "C(differs), C(notes), the node's C(facts), C(tls), C(database), C(free_bytes)."
   type: dict
-  returned: where one is named
-cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned: where one is named}
+  returned: when requested
+cluster: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 citus_health: {description: C(health)., type: dict, returned: when requested}
-tables: {description: "C(differs), C(notes).", type: dict, returned: where they are named}
-cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
-backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
-node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
-exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: where they are named}
-firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: where it is named}
-notes: {description: What differs and is not ours., type: list, returned: always}
+tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
+cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
+needs_redis_py: {description: Whether the inspection failed because redis-py is missing., type: bool, returned: failure}
 """
 
 SPEC = {
@@ -88,19 +92,19 @@ SPEC = {
 }
 
 
-def instance(params, _check):
+def observe_instance(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import drift
 
     return drift(wanted_instance(params, "observe"))
 
 
-def sentinel(params, check):
+def observe_sentinel(params, check):
     from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import drift
 
     return drift(wanted_sentinel(params, "observe", check))
 
 
-def node(params, _check):
+def observe_node(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import FAILURES, drift, sentence
 
     try:
@@ -109,73 +113,73 @@ def node(params, _check):
         raise RuntimeError(sentence(error, params)) from error
 
 
-def cluster(params, _check):
+def observe_cluster(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import drift
 
     return drift(params)
 
 
-def tables(params, _check):
+def observe_tables(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import drift
 
     return drift(params)
 
 
-def citus_health(params, _check):
+def observe_citus_health(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_problems
 
     return {"health": find_problems({**params, "nodes": []}), "notes": []}
 
 
-def probe(params):
+def probe_deployment(params):
     from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
 
     return find_problems(params)
 
 
-def units(params, _check):
+def observe_units(params, _check):
     from ansible_collections.cistern.core.plugins.module_utils.units.drift import drift
 
     return drift(params)
 
 
-# Each imports its domain itself: a host pays for what runs there.
+# Each function imports its own domain, so that a host loads only the code that it needs.
 PARTS = {
-    "instance": instance,
-    "sentinel": sentinel,
-    "node": node,
-    "cluster": cluster,
-    "tables": tables,
-    "citus_health": citus_health,
-    "cache": units,
-    "backup": units,
-    "node_backup": units,
-    "exporters": units,
-    "firewall": units,
+    "instance": observe_instance,
+    "sentinel": observe_sentinel,
+    "node": observe_node,
+    "cluster": observe_cluster,
+    "tables": observe_tables,
+    "citus_health": observe_citus_health,
+    "cache": observe_units,
+    "backup": observe_units,
+    "node_backup": observe_units,
+    "exporters": observe_units,
+    "firewall": observe_units,
 }
 
 
 def main():
-    os.umask(0o022)  # the session's may keep the shadow server from what is made for it
+    os.umask(0o022)  # A stricter umask would hide files from the temporary Redis server.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
-        found = {
-            name: observe_part(params[name], module.check_mode) for name, observe_part in PARTS.items() if params[name]
-        }
+        reports = {name: observe(params[name], module.check_mode) for name, observe in PARTS.items() if params[name]}
+        if params["probe"] and not reports["instance"].get("may_recover", True):
+            reports["instance"]["unavailable"] = probe_deployment(params["instance"])
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error), needs_redis_py=True)
     except RuntimeError as error:
-        module.fail_json(msg=with_default("[HOST_OBSERVATION_FAILED]", error))
-    if params["probe"] and not found["instance"].get("may_recover", True):
-        found["instance"]["unavailable"] = probe(params["instance"])
-    of_machine = facts.observe(params["packages"], params["files"], params["claims"])
+        module.fail_json(msg=with_default("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
+    host_facts = facts.observe(params["packages"], params["files"], params["claims"])
     server = "redis-server" if params["instance"] else "redis-sentinel"
-    if server not in of_machine["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):
-        # whether it may speak TLS, with what it would get
-        of_machine["closed"] = changelog.closed_by_offered(server) if of_machine["offered"] else None
-    of_machine["paths"] = found.get("instance", {}).pop("paths", {})
-    of_machine["wrong"] = found.get("instance", {}).pop("wrong", [])
-    notes = [text for part in found.values() for text in part["notes"]]
-    module.exit_json(changed=False, facts=of_machine, notes=notes, **found)
+    if server not in host_facts["packages"] and (params["instance"] or params["sentinel"] or {}).get("certificate"):
+        # The controller checks the version that apt would install for TLS vulnerabilities.
+        host_facts["closed"] = changelog.closed_by_offered(server) if host_facts["offered"] else None
+    host_facts["paths"] = reports.get("instance", {}).pop("paths", {})
+    host_facts["wrong"] = reports.get("instance", {}).pop("wrong", [])
+    notes = [note for report in reports.values() for note in report["notes"]]
+    module.exit_json(changed=False, facts=host_facts, notes=notes, **reports)
 
 
 if __name__ == "__main__":

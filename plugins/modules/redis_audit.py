@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import connected
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, pairs
 
 DOCUMENTATION = r"""
 module: redis_audit
@@ -125,6 +125,8 @@ def main():
             loses=beyond(sent, may) if may else {},
             latency=latency,
         )
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
         module.fail_json(msg=with_default("[REDIS_AUDIT_FAILED]", error))
 

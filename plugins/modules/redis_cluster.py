@@ -10,6 +10,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context, with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_installed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
@@ -24,6 +25,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 
 DOCUMENTATION = r"""
 module: redis_cluster
@@ -242,6 +244,11 @@ def main():
             # The module of a killed run may still be moving slots.
             with contextlib.nullcontext() if module.check_mode else lock.alone(course.running.name):
                 course.take()
+    except LibraryMissing as error:
+        # In check mode, a new host does not have its packages yet.
+        if module.check_mode and not is_installed():
+            module.exit_json(changed=True, steps=[], notes=[UNINSPECTED.format("the other cluster nodes")])
+        module.fail_json(msg=str(error), **result)
     except Refused as error:
         nothing = "" if result["steps"] else "\nThe cluster topology was not changed."
         module.fail_json(msg=f"{error}{nothing}", changed=bool(result["steps"]), **result)

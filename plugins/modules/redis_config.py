@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import settled
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
@@ -205,6 +206,8 @@ def main():
         if want["phase"] in ("join", "prove"):
             join(module, want)
         take(module, want)
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     except Unusable as error:
         module.fail_json(
             msg=f"[REDIS_CONFIG_REJECTED] The installed Redis refuses the new {want['conf']['path']}, so nothing "

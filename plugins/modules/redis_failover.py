@@ -20,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe as describe_shard
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, take
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
@@ -173,6 +174,8 @@ def main():
         signal.signal(number, stopped)
     try:
         (run_shard if modes.of_deployment(module.params["deployment"]).has_slots else run)(module)
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error), steps=[])
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:

@@ -6,6 +6,7 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_for_recovery
 from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_problems
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
 module: redis_health
@@ -50,7 +51,10 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     states: dict = {}
-    problems = wait_for_recovery(lambda: find_problems(params, states), params["timeout"])
+    try:
+        problems = wait_for_recovery(lambda: find_problems(params, states), params["timeout"])
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     scope = f"deployment {params['deployment']['name']}" if params["deployment"] else params["host"]
     members = {host: {key: state.get(key) for key in ("role", "version")} for host, state in states.items()}
     module.exit_json(changed=False, health=problems, scope=scope, members=members)

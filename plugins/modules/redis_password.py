@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import connected
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, pairs
 
 DOCUMENTATION = r"""
 module: redis_password
@@ -190,6 +190,8 @@ def main():
     try:
         client = connect(module.params, found["text"])
         (wait if module.params["phase"] == "wait" else change)(module, client)
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     except FAILURES as error:
         module.fail_json(msg=with_default("[REDIS_ROTATION_FAILED]", error))
 

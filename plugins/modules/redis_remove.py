@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import converge, each
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
@@ -101,6 +102,8 @@ def main():
             describe,
             {"steps": []},
         )
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
         module.fail_json(msg=with_default("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}

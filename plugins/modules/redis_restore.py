@@ -17,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import CO
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import ERRORS, Restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import observe
@@ -248,6 +249,8 @@ def main():
         signal.signal(number, stopped)
     try:
         run(module)
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error), steps=[])
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed, BackupFailed) as error:

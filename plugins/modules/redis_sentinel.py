@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import each, settled
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import prove as redis_prove
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply
@@ -146,7 +147,7 @@ def take(module, want: Want):
     actions = of_phase(steps, phase)
     result = {
         "diff": diffs(actions, want, have),
-        "notes": notes(want, have),
+        "notes": notes(want, have) + have["uninspected"],
         "steps": [describe(step) for step in actions],
     }
     if actions and not module.check_mode:
@@ -187,6 +188,8 @@ def main():
         if want["phase"] == "prove":
             prove(module, want)
         take(module, want)
+    except LibraryMissing as error:
+        module.fail_json(msg=str(error))
     except redis_server.WrongPassword as error:
         module.fail_json(
             msg=(

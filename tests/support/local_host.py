@@ -74,7 +74,7 @@ class LocalHost:
             "module_utils.redis.client.SENTINEL": find_program("redis-sentinel"),
             "module_utils.redis.client.USER": USER,
             "module_utils.redis.cluster.migrate.ASIDE": f"{root}/var/lib/cistern/redis-cluster-replaced.jsonl",
-            "module_utils.redis.login.FILES": f"{root}/etc/redis/*.conf",
+            "module_utils.redis.connection.CONFIG_FILES": f"{root}/etc/redis/*.conf",
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.trust.FOLDER": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.users.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},

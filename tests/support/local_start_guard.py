@@ -3,14 +3,19 @@
 import re
 import subprocess
 import sys
+from pathlib import Path
 
+import redis
 from local_host import USER
 from local_services import find_program
 
+# Takes the place of the directory in which apt installs python3-redis.
+LIBRARY_DIRECTORY = str(Path(redis.__file__).parents[1])
 LAUNCHER = """
 import runpy, sys
+from cistern_start_guard.host import libraries
 from cistern_start_guard.redis import client
-module, client.BINARY, client.USER = (sys.argv.pop(1) for _ in range(3))
+module, client.BINARY, client.USER, libraries.PACKAGED = (sys.argv.pop(1) for _ in range(4))
 runpy.run_module(module, run_name="__main__")
 """
 
@@ -22,7 +27,8 @@ def run_start_guard(server, directive, environment):
         return
     pattern = rf"^{directive}=(-?).*--chdir=(\S+) .* (\S+) (\w+) %n$"
     may_fail, directory, module, operation = re.search(pattern, drop_in.read_text(), re.MULTILINE).groups()
-    command = [sys.executable, "-ESc", LAUNCHER, module, find_program("redis-server"), USER, operation, server.unit]
+    overrides = [find_program("redis-server"), USER, LIBRARY_DIRECTORY]
+    command = [sys.executable, "-ESc", LAUNCHER, module, *overrides, operation, server.unit]
     done = subprocess.run(command, cwd=directory, env=environment, capture_output=True, text=True, timeout=180)
     with server.service.journal.open("a") as journal:
         journal.write(done.stderr)

@@ -3,7 +3,7 @@
 import re
 
 from ..redis.cluster import nodes, slots
-from ..redis.local_client import redis
+from ..redis.connection import redis
 
 
 def held(client):

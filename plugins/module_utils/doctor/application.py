@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import roles as
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 # Values that are told; of all others only whether they are what they should be.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
@@ -42,6 +43,8 @@ def observe(want):
         found["database"] = doctor_postgres.observe(values["DATABASE_URL"])
     try:
         found.update(_reached(values))
+    except LibraryMissing:
+        found["needs_redis_py"] = True
     except ValueError:
         # a port that is no number, or brackets without an address
         found["unreadable"] = True

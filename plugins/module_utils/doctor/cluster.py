@@ -1,9 +1,9 @@
 """A node of a Redis Cluster as the doctor sees it: what it says of all of them, and its keys that nobody finds."""
 
 from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes as redis_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import packed
 
 # Slots that are asked for at once: the server answers so many within a millisecond.
 CHUNK = 1024
@@ -49,5 +49,5 @@ def _with_keys(connection: doctor_resp.Connection, slots):
     left = sorted(slots)
     while left:
         chunk, left = left[:CHUNK], left[CHUNK:]
-        connection.send(b"".join(resp.packed("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in chunk))
-        yield from (slot for slot, count in zip(chunk, connection.lines(len(chunk))) if count != b":0")
+        connection.send(b"".join(packed("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in chunk))
+        yield from (slot for slot, count in zip(chunk, connection.read_replies(len(chunk))) if count != 0)

@@ -1,72 +1,83 @@
-"""How the doctor asks Redis or Sentinel: in texts, and never for longer than it has."""
+"""The doctor's queries to Redis and Sentinel, with decoded replies and a deadline."""
 
 import socket
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import login as redis_login
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp
-from ansible_collections.cistern.core.plugins.module_utils.redis.resp import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Refused
 
-# An answer takes milliseconds; a server that hangs is a finding, not a reason to wait.
+# A reply normally takes milliseconds. A server that hangs is reported, not waited for.
 SECONDS = 3
+# {error prefix: login result}. A server returns NOPERM, MASTERDOWN and MISCONF only after it has accepted the password.
+LOGIN_RESULTS = {
+    "NOPERM": "accepted",
+    "DENIED": "protected",
+    "LOADING": "loading",
+    "MASTERDOWN": "accepted",
+    "MISCONF": "accepted",
+    "BUSY": "busy",
+}
 
 
-class Connection(resp.Connection):
-    """One connection; every call ends within the time that is left of it."""
+class _DeadlineSocket:
+    """A socket proxy that limits each transfer to the time left until `deadline`, a time.monotonic() value."""
+
+    def __init__(self, sock):
+        self._socket, self.deadline = sock, 0.0
+
+    def __getattr__(self, name):
+        if name in ("recv", "recv_into", "sendall"):
+            if (remaining := self.deadline - time.monotonic()) <= 0:
+                raise socket.timeout("timed out")
+            self._socket.settimeout(remaining)
+        return getattr(self._socket, name)
+
+
+class Connection(redis_connection.Connection):
+    """A connection whose commands share one deadline. `shown` is (certificate, key) for mTLS."""
 
     def __init__(self, address, port, seconds=SECONDS, shown=()):
-        begun = time.monotonic()
-        self.shown = shown
-        self.until = begun + seconds
+        self.client_certificate = shown
         super().__init__(address, port, seconds=seconds)
-        self.connect_ms = (time.monotonic() - begun) * 1000
+        self.extend(seconds - self.connect_ms / 1000)
+
+    def _open_socket(self):
+        started = time.monotonic()
+        sock = super()._open_socket()
+        self.connect_ms = (time.monotonic() - started) * 1000
+        return _DeadlineSocket(sock)
 
     def extend(self, seconds=SECONDS):
-        """Give the calls that follow so much time."""
-        self.until = time.monotonic() + seconds
+        """Set the deadline to `seconds` from now."""
+        self._socket.deadline = time.monotonic() + seconds
 
     def call(self, *words):
-        """Return the reply: text, a number, a list, or None. Raises Refused or OSError."""
-        return resp.text_of(super().call(*words))
+        """Return the reply: a string, an integer, a list or None. Raises Refused or OSError."""
+        return redis_connection.decode_reply(super().call(*words))
 
     def query(self, *words):
-        """Return the reply, None where the server refuses: a command may be renamed or unknown to this version."""
+        """Return the reply, or None for an error reply: the command may be renamed or unknown in this version."""
         try:
             return self.call(*words)
         except Refused:
             return None
 
-    def send(self, packed):
-        self._limit()
-        super().send(packed)
-
-    def _received(self):
-        self._limit()
-        return super()._received()
-
-    def _limit(self):
-        left = self.until - time.monotonic()
-        if left <= 0:
-            raise socket.timeout("timed out")
-        self._socket.settimeout(left)
-
 
 def pairs(reply):
-    """Return a reply of names and values as a mapping."""
-    return dict(zip(reply[::2], reply[1::2])) if reply else {}
+    """Return a reply of alternating names and values as a dictionary, which is empty for None."""
+    return redis_connection.pairs(reply or [])
 
 
 def info(text):
-    """Return {name: text} of INFO."""
+    """Return the output of INFO as {name: string}."""
     lines = (line.partition(":") for line in (text or "").splitlines() if line and not line.startswith("#"))
     return {name: value for name, _sep, value in lines}
 
 
 def login(connection: Connection, password, users=("",)):
-    """Return how the server takes a password: accepted, refused, not needed, protected, loading; and its words.
+    """Try a password for each of `users` ("" is `default`), and return (result, the server's error message).
 
-    `users` are those whose password it may be, '' is `default`. With a password, one that a server without any calls
-    needless is `not needed`: everybody may come in.
+    The result is accepted, refused, protected, loading, busy, or "not needed" if the server has no password.
     """
     try:
         if password:
@@ -74,53 +85,43 @@ def login(connection: Connection, password, users=("",)):
         connection.call("PING")
         return "accepted", ""
     except Refused as error:
-        return _refused(error)
+        return _classify_login_error(str(error)), str(error)
 
 
-def _refused(error):
-    words = str(error)
-    # PING is refused by a server that cannot save, too, and to a user without the right; each has taken the password
-    kinds = {
-        "NOPERM": "accepted",
-        "DENIED": "protected",
-        "LOADING": "loading",
-        "MASTERDOWN": "accepted",
-        "MISCONF": "accepted",
-        "BUSY": "busy",
-    }
-    known = next((kind for start, kind in kinds.items() if words.startswith(start)), None)
-    if known:
-        return known, words
-    return ("not needed" if "without any password" in words or "no password is set" in words else "refused"), words
+def _classify_login_error(message):
+    for prefix, result in LOGIN_RESULTS.items():
+        if message.startswith(prefix):
+            return result
+    return "not needed" if "without any password" in message or "no password is set" in message else "refused"
 
 
 def why(error):
-    """Return why a connection failed, in a few words."""
+    """Return a short description of a connection error."""
     if isinstance(error, socket.timeout):
-        return "no answer in time"
+        return "timed out"
     return getattr(error, "strerror", None) or str(error) or type(error).__name__
 
 
-def observe(found, address, port, passwords, read):
-    """Return how one endpoint of a server answers; `found` is what all its endpoints report together.
+def observe(state, address, port, passwords, read):
+    """Probe one endpoint of a server, and return {connects, login} or {connects, why}.
 
-    The first that lets us in is observed: `read` takes the connection. The second password is the
-    one of the server's own file.
+    `state` is the server's evidence. The first endpoint that accepts a login adds the result of `read(connection)` to
+    it. `passwords` contains the inventory's password, then the one in the server's configuration file if it differs.
     """
-    connects, users = False, redis_login.users(port)
+    connects, users = False, redis_connection.list_login_users(port)
     try:
         with Connection(address, port) as connection:
             connects = True
-            way, words = login(connection, passwords[0], users)
-            if not found["login"]:
-                found.update(login=way, words=words)
-            if way == "loading":
-                found.update(answers=True, info={"loading": 1})
-            if way == "refused" and passwords[1:] and login(connection, passwords[1], users)[0] == "accepted":
-                way = "accepted"
-            if way in ("accepted", "not needed") and not found["answers"]:
-                found.update(read(connection), answers=True)
-            return {"connects": True, "login": way}
+            result, message = login(connection, passwords[0], users)
+            if not state["login"]:
+                state.update(login=result, words=message)
+            if result == "loading":
+                state.update(answers=True, info={"loading": 1})
+            if result == "refused" and passwords[1:] and login(connection, passwords[1], users)[0] == "accepted":
+                result = "accepted"
+            if result in ("accepted", "not needed") and not state["answers"]:
+                state.update(read(connection), answers=True)
+            return {"connects": True, "login": result}
     except (OSError, Refused) as error:
-        found["why"] = found["why"] or why(error)
+        state["why"] = state["why"] or why(error)
         return {"connects": connects, "why": why(error)}

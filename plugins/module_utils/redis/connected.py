@@ -1,72 +1,76 @@
-"""Who is connected to a server, other than the servers and Sentinels of its deployment. Reads only."""
+"""List the clients of a server, excluding the servers and Sentinels of its deployment. Read-only."""
 
 import collections
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 
-# What somebody may have sent last who only logs in, or asks how the server is: other hosts' modules, a replica to be.
-PASSING = {*redis_commands.TOOLKIT, *redis_commands.LINKS, "cluster", "hello", "select"}
+# The last command of a client that may be only logging in or checking health, such as a module on another host.
+TRANSIENT_COMMANDS = {*redis_commands.TOOLKIT, *redis_commands.LINKS, "cluster", "hello", "select"}
 
 
 def by_user(client, port=None):
-    """Return {user: addresses}; with a port, of those who came by it alone."""
-    found, there = collections.defaultdict(set), clients(client)
-    came = there if port is None else _by_port(there, int(port))
-    for each in came:
-        found[each["user"]].add(_end(each["addr"])[0])
-    return {user: sorted(addresses) for user, addresses in found.items()}
+    """Return {user: sorted client addresses}. With `port`, include only the clients that connected to that port."""
+    addresses_by_user, connections = collections.defaultdict(set), clients(client)
+    selected = connections if port is None else _filter_by_port(connections, int(port))
+    for entry in selected:
+        addresses_by_user[entry["user"]].add(_parse_endpoint(entry["addr"])[0])
+    return {user: sorted(addresses) for user, addresses in addresses_by_user.items()}
 
 
-def _by_port(connections, port):
-    """Return those that came by a port: a server tells it from 6.2 on; before, its machine does."""
-    if all("laddr" in each for each in connections):
-        return [each for each in connections if _end(each["laddr"])[1] == port]
-    # newer ones need not compile it
+def _filter_by_port(connections, port):
+    """Return the connections to a local port. Before Redis 6.2, which added `laddr`, this queries the kernel."""
+    if all("laddr" in entry for entry in connections):
+        return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
+    # Imported here because only old servers need it.
     from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
 
     peers = ports.peers(port)
-    return [each for each in connections if _end(each["addr"]) in peers]
+    return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
 
 
-def _end(text):
-    """Return (address, port) of an end as a server spells it; that of a socket of the machine has port 0."""
+def _parse_endpoint(text):
+    """Return (address, port) of an endpoint in CLIENT LIST. The port of a Unix socket is 0."""
     address, _colon, port = text.rpartition(":")
     return address.strip("[]"), int(port)
 
 
 def working_as(client, user):
-    """Return the addresses from which somebody works as this user.
+    """Return the sorted addresses of the clients that are logged in as a user.
 
-    Who may only pass counts when he is still there a second later.
+    A client that may be only checking health counts if it is still connected one second later.
     """
-    found = _of(client, user)
-    passing = {each["id"] for each in found if _passes(each)}
-    if passing:
+    entries = _list_user_clients(client, user)
+    transient_ids = {entry["id"] for entry in entries if _may_be_transient(entry)}
+    if transient_ids:
         time.sleep(1)
-        later = [each for each in _of(client, user) if each["id"] in passing or not _passes(each)]
-        found = [each for each in found if not _passes(each)] + later
-    return sorted({_end(each["addr"])[0] for each in found})
+        later = [
+            entry
+            for entry in _list_user_clients(client, user)
+            if entry["id"] in transient_ids or not _may_be_transient(entry)
+        ]
+        entries = [entry for entry in entries if not _may_be_transient(entry)] + later
+    return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
 
 
-def _of(client, user):
-    return [each for each in clients(client) if each["user"] == user]
+def _list_user_clients(client, user):
+    return [entry for entry in clients(client) if entry["user"] == user]
 
 
-def _passes(each):
-    return each["cmd"].partition("|")[0] in PASSING
+def _may_be_transient(entry):
+    return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
 
 
 def clients(client):
-    """Return what CLIENT LIST has of each connection but this one, replicas and Sentinels.
+    """Return the entries of CLIENT LIST as dictionaries, without this connection, replication links and Sentinels.
 
-    Who has not sent a word yet is left out, too: a server shows him as `default`, whoever he will log in as.
+    Clients that have sent no command yet are also excluded: the server lists them as `default` until they log in.
     """
-    own, found = str(client.execute_command("CLIENT", "ID")), []
+    own_id, entries = str(client.execute_command("CLIENT", "ID")), []
     for line in client.execute_command("CLIENT", "LIST").splitlines():
-        each = dict(word.partition("=")[::2] for word in line.split())
-        # flags: S is a replica, M a primary; Sentinels give their connections a name
-        is_link = {*"SM"} & {*each["flags"]} or each["name"].startswith("sentinel-")
-        if not is_link and each["cmd"] != "NULL" and each["id"] != own:
-            found.append(each)
-    return found
+        entry = dict(word.partition("=")[::2] for word in line.split())
+        # The flag S marks a replica and M a primary. Sentinels name their connections.
+        is_link = {*"SM"} & {*entry["flags"]} or entry["name"].startswith("sentinel-")
+        if not is_link and entry["cmd"] != "NULL" and entry["id"] != own_id:
+            entries.append(entry)
+    return entries

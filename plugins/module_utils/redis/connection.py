@@ -1,143 +1,497 @@
-"""A connection of a module to Redis or Sentinel: texts for replies, and it is opened again where it was lost."""
+"""Every connection to Redis or Sentinel: redis-py, TLS and credentials.
+
+* Client is for modules. It decodes replies and reconnects where that is safe.
+* Connection is a single connection with replies as bytes, for pipelines and connection state.
+* connect() returns a redis.Redis, for the backup and cache jobs.
+
+All three use RESP2 and send nothing but AUTH and SELECT when they connect. They support redis-py 3.5 and later.
+"""
 
 import contextlib
+import functools
+import glob
 import re
+import select
+import socket
+import sys
+import threading
+import time
 import typing
 
-from . import resp
+from ..host import libraries
+from ..host.endpoint import connectable
+from . import trust
 
-# Seconds that a call may take: a fork, or a disk that is behind.
-PATIENCE = 120
-CONNECT_PATIENCE = 5
-# Commands that change nothing, by their first words: where an answer was lost, they are sent again.
-READS = {
+# A command may have to wait for a fork or a slow disk.
+COMMAND_TIMEOUT_SECONDS = 120
+CONNECT_TIMEOUT_SECONDS = 5
+# Shorter than any sensible `timeout` setting of a server.
+IDLE_SECONDS = 5
+SNAPSHOT_BLOCK_BYTES = 1 << 18
+# The ACL user that has redis_password if `default` is disabled.
+ADMIN_USER = "cistern-admin"
+CONFIG_FILES = "/etc/redis/*.conf"
+# Client repeats these commands once if the connection is lost before the reply arrives.
+READ_ONLY_COMMANDS = {
     *("INFO", "PING", "ROLE", "COMMAND", "COMMAND LIST", "CONFIG GET", "ACL LIST", "ACL GETUSER", "MODULE LIST"),
     *("SLOWLOG GET", "SLOWLOG LEN", "LATENCY LATEST", "LATENCY DOCTOR", "SENTINEL CONFIG GET"),
     *(f"SENTINEL {name}" for name in ("CKQUORUM", "MASTER", "MASTERS", "REPLICAS", "SENTINELS")),
     *(f"CLUSTER {name}" for name in ("COUNTKEYSINSLOT", "GETKEYSINSLOT", "INFO", "MYID", "NODES")),
 }
+MISSING = (
+    f"[HOST_PYTHON_LIBRARY_MISSING] Cannot connect to Redis, because {sys.executable} cannot import redis-py. "
+    "Run playbooks/redis.yml, or install the package python3-redis."
+)
+UNINSPECTED = (
+    "[REDIS_NOT_INSPECTED] Check mode cannot inspect {}, because it does not install python3-redis. Install that "
+    "package, or run without --check."
+)
+
+_IMPORT_LOCK = threading.Lock()
+
+
+class LibraryMissing(Exception):
+    """redis-py cannot be imported, so the state of the server is unknown.
+
+    This must not be an OSError or a RuntimeError: callers would conclude that the server is down.
+    """
+
+
+class Refused(Exception):
+    """An error reply to a Connection. The text is complete, including prefixes such as ERR, NOAUTH and MOVED."""
 
 
 class RedisError(RuntimeError):
-    """An answer of the server that is an error."""
+    """An error reply to a Client. The text includes the error prefix, except for the generic ERR."""
+
+
+def import_redis():
+    """Import and return redis-py, which takes about 0.1 s. Raises LibraryMissing.
+
+    The library is pure Python, so the distribution's package also works in an interpreter that does not normally
+    search it: a virtual environment, or the start guard's `python3 -S`.
+    """
+    with _IMPORT_LOCK:
+        is_searched = libraries.PACKAGED in sys.path
+        if not is_searched:
+            sys.path.append(libraries.PACKAGED)
+        try:
+            import redis.connection
+        except Exception as error:  # A damaged installation can raise anything, including OSError.
+            raise LibraryMissing(MISSING) from error
+        finally:
+            if not is_searched:
+                sys.path.remove(libraries.PACKAGED)
+    return redis
+
+
+def __getattr__(name):
+    """Provide the attribute `redis` on first use: the redis-py package, or None if it is missing."""
+    if name != "redis":
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    try:
+        return import_redis()
+    except LibraryMissing:
+        return None
+
+
+def list_login_users(port):
+    """Return the users that may have redis_password on a port, the more likely one first. "" is `default`.
+
+    The order comes from this machine's configuration files, and avoids failed logins in the ACL log. A server on
+    another machine is assumed to be configured like the local ones.
+    """
+    is_default_off = {}
+    for path in glob.glob(CONFIG_FILES):
+        try:
+            with open(path, encoding="utf-8", errors="replace") as file:
+                text = file.read()
+        except OSError:
+            continue
+        ports = map(int, re.findall(r"^(?:tls-)?port ([1-9]\d*)", text, re.MULTILINE))
+        is_default_off.update(dict.fromkeys(ports, bool(re.search(r"^user default off\b", text, re.MULTILINE))))
+    return [ADMIN_USER, ""] if is_default_off.get(int(port), any(is_default_off.values())) else ["", ADMIN_USER]
+
+
+def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow_expired=False):
+    """Return a connected socket, with TLS if the endpoint requires it.
+
+    redis-py's SSLConnection is unsuitable: it trusts the system's CAs in addition to the deployment's.
+    """
+    sock = socket.create_connection((host, port), timeout=connect_seconds)
+    if ca_file := trust.authorities(host, port):
+        sock = trust.encrypted(sock, host, ca_file, certificate, allow_expired)
+    sock.settimeout(seconds)
+    sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return sock
+
+
+@functools.cache
+def _select_resp2(redis):
+    """Return the option that selects RESP2. redis-py 4 and earlier have no other protocol, and no such option."""
+    import inspect  # Slow, and needed only with redis-py.
+
+    return {"protocol": 2} if "protocol" in inspect.signature(redis.Redis).parameters else {}
+
+
+@functools.cache
+def _define_classes(redis):
+    """Return the subclasses of redis.Connection for connect() and for Connection."""
+
+    class PooledConnection(redis.Connection):
+        def __init__(self, **kwargs):
+            super().__init__(**kwargs)
+            # Disables CLIENT SETINFO (redis-py 5 and later), which restricted ACL users may not run.
+            self.lib_name = self.lib_version = self.driver_info = None
+
+        def _connect(self):
+            return _open_tcp_socket(self.host, self.port, self.socket_connect_timeout, self.socket_timeout)
+
+    class Parser(redis.connection.DefaultParser):
+        def parse_error(self, response):
+            """Keep the prefix. redis-py would strip some, and treat LOADING and NOAUTH as connection failures."""
+            return Refused(response)
+
+    class SocketConnection(PooledConnection):
+        """Uses a socket that the caller opens and closes, so redis-py can never reconnect."""
+
+        def __init__(self, sock, **kwargs):
+            super().__init__(parser_class=Parser, **_select_resp2(redis), **kwargs)
+            self._connected_socket = sock
+            self.connect()
+
+        def _connect(self):
+            return self._connected_socket
+
+        def disconnect(self, *_args, **_kwargs):
+            pass
+
+    return PooledConnection, SocketConnection
+
+
+class Connection:
+    """One connection, which is opened immediately and never reopened implicitly.
+
+    Methods raise Refused for an error reply and OSError for a network failure. After an OSError the connection is
+    closed, so that a late reply cannot be mistaken for the reply to another command.
+
+    `path` is a Unix socket to use instead of `host` and `port`. `seconds` limits each wait for the server. If `user` is
+    None, list_login_users() are tried. `allow_expired` accepts an expired server certificate, so a run can renew it.
+
+    redis-py is imported only after the server has accepted the connection. A host without the library can therefore
+    still detect that a server is not running, as check mode does before the first installation.
+    """
+
+    # (certificate, key) to present instead of the machine's client certificate
+    client_certificate: tuple = ()
+
+    def __init__(
+        self,
+        host=None,
+        port=0,
+        user=None,
+        password=None,
+        seconds=10,
+        path=None,
+        connect_seconds=None,
+        allow_expired=True,
+    ):
+        self._host, self._port, self._path, self._allow_expired = host, int(port), path, allow_expired
+        self._seconds, self._connect_seconds = seconds, connect_seconds or seconds
+        self._user, self._password = user, password
+        self._connect()
+
+    def _connect(self):
+        self._socket = self._open_socket()
+        try:
+            self._redis = import_redis()
+            _pooled, connection_class = _define_classes(self._redis)
+            self._connection = connection_class(
+                self._socket, host=self._path or self._host, port=self._port, socket_timeout=self._seconds
+            )
+            self._last_reply = time.monotonic()
+            if self._password:
+                self.log_in(self._password, list_login_users(self._port) if self._user is None else [self._user])
+        except BaseException:
+            self.close()
+            raise
+
+    def _open_socket(self):
+        if not self._path:
+            timeouts = self._connect_seconds, self._seconds
+            return _open_tcp_socket(self._host, self._port, *timeouts, self.client_certificate, self._allow_expired)
+        sock = socket.socket(socket.AF_UNIX)
+        sock.settimeout(self._seconds)
+        sock.connect(self._path)
+        return sock
+
+    def log_in(self, password, users):
+        """Authenticate as the first of `users` that has this password. "" is `default`."""
+        for user in users:
+            try:
+                self.call("AUTH", *filter(None, [user]), password)
+                return
+            except Refused as error:
+                if user == users[-1] or not str(error).startswith("WRONGPASS"):
+                    raise
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.close()
+
+    def close(self):
+        self._socket.close()
+
+    def is_closed_by_server(self):
+        """Whether the server is known to have closed the connection. No reply may be outstanding."""
+        poller = select.poll()
+        poller.register(self._socket, select.POLLIN)
+        return bool(poller.poll(0))
+
+    def idle(self):
+        """Whether the connection has been idle long enough for a server to close it."""
+        return time.monotonic() - self._last_reply >= IDLE_SECONDS
+
+    def revived(self):
+        """Reconnect if PING finds the connection closed, and return whether it was. No reply may be outstanding."""
+        try:
+            self.call("PING")
+        except Refused:  # For example MISCONF. The connection works.
+            return False
+        except OSError:
+            self._connect()
+            return True
+        return False
+
+    @contextlib.contextmanager
+    def _closing_on_failure(self):
+        """Close the connection after a failure, and raise the socket's OSError instead of redis-py's wrapper."""
+        unrelated = sys.exc_info()[1]
+        try:
+            yield
+        except OSError:
+            self.close()
+            raise
+        except self._redis.RedisError as error:
+            self.close()
+            if isinstance(error.__context__, OSError) and error.__context__ is not unrelated:
+                raise error.__context__ from None
+            if isinstance(error, self._redis.InvalidResponse):
+                raise ConnectionError("the peer is not a Redis server") from None
+            raise ConnectionError("the server closed the connection") from None
+
+    def send(self, commands):
+        """Send the concatenated results of packed() without waiting for replies."""
+        with self._closing_on_failure():
+            self._connection.send_packed_command([commands])
+
+    def read_replies(self, count):
+        """Return the next replies. An error reply is returned as a Refused, not raised."""
+        with self._closing_on_failure():
+            replies = [self._connection.read_response() for _ in range(count)]
+        self._last_reply = time.monotonic()
+        return replies
+
+    def call(self, *words):
+        """Run one command and return its reply: bytes, an integer, None or a list."""
+        self.send(packed(*words))
+        [reply] = self.read_replies(1)
+        if isinstance(reply, Refused):
+            raise reply
+        return reply
+
+    def info(self, section):
+        """Return a section of INFO as {name: string}."""
+        text = self.call("INFO", section).decode(errors="replace")
+        return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line)
+
+    def primary(self):
+        """Whether the server reports the primary role."""
+        return self.call("ROLE")[0] == b"master"
+
+    def stream_snapshot(self):
+        """Yield the server's data in RDB format, with empty blocks while the server prepares it.
+
+        redis-py cannot read the reply to SYNC: newlines precede it, it has no terminator, and it may exceed the memory.
+        """
+        self.send(packed("SYNC"))
+        with self._closing_on_failure(), self._socket.makefile("rb") as stream:
+            while (header := stream.readline()) == b"\n":
+                yield b""
+            if header.startswith(b"-"):
+                raise Refused(header[1:].decode(errors="replace").strip())
+            if not re.fullmatch(rb"\$\d+\r\n", header):
+                raise ConnectionError("the server did not send a snapshot")
+            remaining = int(header[1:])
+            while remaining:
+                if not (block := stream.read1(min(remaining, SNAPSHOT_BLOCK_BYTES))):
+                    raise ConnectionError("the server closed the connection")
+                remaining -= len(block)
+                yield block
 
 
 class Client:
-    """A connection that its first command opens, and the next one after it was lost. What the server refuses is a
-    RedisError, what is gone an OSError.
+    """A connection that opens with the first command, and reopens with the next command after it was lost.
 
-    Sentinel ends all connections of a server whose part it changes (CLIENT KILL TYPE normal, sentinel.c),
-    and a run may be waiting for just that: each command looks first, and a question is asked once more.
+    Methods raise RedisError for an error reply and OSError for a network failure. The options are `socket` (the path of
+    a Unix socket), `seconds` (the command timeout) and `connect_seconds`.
 
-    It needs no library, so that a host gets none for it and none is missing from the Python that a module runs on.
+    Sentinel closes all connections to a server whose role it changes (CLIENT KILL TYPE normal in sentinel.c), which may
+    be the event that a run is waiting for. So each command checks the connection first, and READ_ONLY_COMMANDS are
+    retried once. No other command is ever sent twice.
     """
 
-    def __init__(self, host=None, port=0, username=None, password=None, **more):
-        """`more` are `socket`, the path of one of this machine, `seconds` of a call and `connect_seconds`."""
-        self._where = {"host": host, "port": port, "user": username, "password": password, "path": more.get("socket")}
-        self._seconds = {
-            "seconds": more.get("seconds", PATIENCE),
-            "connect_seconds": more.get("connect_seconds", CONNECT_PATIENCE),
+    def __init__(self, host=None, port=0, username=None, password=None, **options):
+        self._options = {
+            "host": host,
+            "port": port,
+            "user": username,
+            "password": password,
+            "path": options.get("socket"),
+            "seconds": options.get("seconds", COMMAND_TIMEOUT_SECONDS),
+            "connect_seconds": options.get("connect_seconds", CONNECT_TIMEOUT_SECONDS),
         }
         self._connection: typing.Any = None
         self._in_transaction = False
 
     def execute_command(self, *words):
-        """Return the reply with texts in place of bytes: a text, a number, None or a list."""
-        with self._translated():
+        """Run one command and return its reply: a string, an integer, None or a list."""
+        with self._translating_errors():
             connection = self._open()
             try:
-                return _text_of(connection.call(*words))
+                return decode_reply(connection.call(*words), "surrogateescape")
             except ConnectionError:
                 self.close()
-                if self._in_transaction or not _reads(words):
+                if self._in_transaction or not _is_read_only(words):
                     raise
-            return _text_of(self._open().call(*words))
-
-    @contextlib.contextmanager
-    def _translated(self):
-        try:
-            yield
-        except resp.Refused as error:
-            raise RedisError(str(error).removeprefix("ERR ")) from error
-        except OSError:
-            self.close()
-            raise
+            return decode_reply(self._open().call(*words), "surrogateescape")
 
     def together(self, *commands):
-        """Run commands as one: all of them or, where we are killed, none. Raises what the first bad one is told."""
+        """Run commands in a transaction, so that an interruption executes all or none. Raises the first error."""
         self.execute_command("MULTI")
         self._in_transaction = True
         try:
             for words in [*commands, ("EXEC",)]:
-                answers = self.execute_command(*words)
+                replies = self.execute_command(*words)
         except RedisError:
-            # it would wait for the rest
-            self.close()
+            self.close()  # Discards the transaction.
             raise
         finally:
             self._in_transaction = False
-        for answer in answers:
-            if isinstance(answer, resp.Refused):
-                raise RedisError(str(answer).removeprefix("ERR "))
+        _raise_first_error(replies)
 
     def many(self, commands):
-        """Return the answers to commands that are sent at once, each a line such as "OK" or a number as text.
+        """Run commands in a pipeline and return their scalar replies as strings, with "" for nil.
 
-        Raises what the first one is told that is refused; the others are done.
+        All commands run even if one fails. Raises the first error.
         """
-        with self._translated():
+        with self._translating_errors():
             connection = self._open()
-            connection.send(b"".join(resp.packed(*words) for words in commands))
-            answers = [line.decode(errors="replace") for line in connection.lines(len(commands))]
-        refused = [answer for answer in answers if answer.startswith("-")]
-        if refused:
-            raise RedisError(refused[0].removeprefix("-").removeprefix("ERR "))
-        return [answer[1:] for answer in answers]
+            connection.send(b"".join(packed(*words) for words in commands))
+            replies = connection.read_replies(len(commands))
+        _raise_first_error(replies)
+        return ["" if reply is None else str(reply) for reply in decode_reply(replies)]
 
     def info(self, section=None):
-        """Return INFO as {name: text, number, or a mapping of a line such as keys=1,expires=0}."""
+        """Return INFO as {name: value}. A value is a string, an integer, or a dictionary for `keys=1,expires=0`."""
         reply = self.execute_command("INFO", *([section] if section else []))
         lines = (line.partition(":") for line in reply.splitlines() if line and not line.startswith("#"))
-        return {name: _value(text) for name, _sep, text in lines}
+        return {name: _parse_info_value(text) for name, _sep, text in lines}
 
     def close(self):
         if self._connection is not None:
             self._connection.close()
             self._connection = None
 
+    @contextlib.contextmanager
+    def _translating_errors(self):
+        try:
+            yield
+        except Refused as error:
+            raise RedisError(str(error).removeprefix("ERR ")) from error
+        except BaseException:  # After a signal, too, a reply may be outstanding.
+            self.close()
+            raise
+
     def _open(self):
         if self._in_transaction:
             return self._connection
-        if self._connection is not None and self._connection.ended():
+        if self._connection is not None and self._connection.is_closed_by_server():
             self.close()
         if self._connection is None:
-            self._connection = resp.Connection(**self._where, **self._seconds)
+            self._connection = Connection(**self._options)
         elif self._connection.idle():
-            # a server may close one that was silent
             self._connection.revived()
         return self._connection
 
 
-def _text_of(reply):
-    return resp.text_of(reply, "surrogateescape")
+def connect(addresses, port, password, username=None, db=0, seconds=10):
+    """Return a redis.Redis for the first of the addresses that responds. It returns bytes and retries no command.
+
+    Without `username`, list_login_users() are tried. Raises redis.ConnectionError if no address responds, and
+    redis.AuthenticationError or redis.ResponseError if the login fails.
+    """
+    redis = import_redis()
+    connection_class, _socket = _define_classes(redis)
+    options = {"port": port, "db": db, "password": password or None, **_select_resp2(redis)}
+    options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
+    users, last_error = [username] if username or not password else list_login_users(port), None
+    for address in map(connectable, addresses):
+        for user in users:
+            pool = redis.ConnectionPool(connection_class, host=address, username=user or None, **options)
+            client = redis.Redis(connection_pool=pool)
+            try:
+                client.ping()
+                return client
+            # redis-py 4.3 and earlier report WRONGPASS as a ResponseError.
+            except (redis.AuthenticationError, redis.ResponseError):
+                if user == users[-1]:
+                    raise
+            except redis.ConnectionError as error:
+                last_error = error
+                break
+    raise redis.ConnectionError(f"cannot connect to {' or '.join(addresses)} port {port}: {last_error}")
 
 
-def _reads(words):
-    return any(" ".join(map(str, words[:count])).upper() in READS for count in (1, 2, 3))
+def packed(*words):
+    """Return a command in wire format. Strings may contain surrogate escapes, as file names do.
+
+    Unlike redis-py's pack_command(), this needs no connection. Cache warming calls it for every key.
+    """
+    parts = [word if isinstance(word, bytes) else str(word).encode(errors="surrogateescape") for word in words]
+    return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%b\r\n" % (len(part), part) for part in parts)
+
+
+def decode_reply(reply, errors="replace"):
+    """Return a reply with strings instead of bytes."""
+    if isinstance(reply, list):
+        return [decode_reply(item, errors) for item in reply]
+    return reply.decode(errors=errors) if isinstance(reply, bytes) else reply
 
 
 def pairs(reply):
-    """Return a reply of names and values as a mapping."""
+    """Return a reply of alternating names and values as a dictionary."""
     return dict(zip(reply[::2], reply[1::2]))
 
 
-def _value(text):
-    parts = [part.partition("=") for part in text.split(",")]
-    if len(parts) > 1 and all(sep for _name, sep, _value in parts):
-        return {name: _number(value) for name, _sep, value in parts}
-    return _number(text)
+def _raise_first_error(replies):
+    for reply in replies:
+        if isinstance(reply, Refused):
+            raise RedisError(str(reply).removeprefix("ERR "))
 
 
-def _number(text):
+def _is_read_only(words):
+    return any(" ".join(map(str, words[:count])).upper() in READ_ONLY_COMMANDS for count in (1, 2, 3))
+
+
+def _parse_info_value(text):
+    fields = [field.partition("=") for field in text.split(",")]
+    if len(fields) > 1 and all(separator for _name, separator, _value in fields):
+        return {name: _parse_number(value) for name, _separator, value in fields}
+    return _parse_number(text)
+
+
+def _parse_number(text):
     return int(text) if re.fullmatch(r"-?\d+", text) else text

@@ -7,14 +7,12 @@ password for them knows less: who refuses a stranger is there, and may be withou
 who is online, is walked unless the first by name is, so that there is always one.
 """
 
-import socket
 import typing
 
 from ..host.endpoint import Endpoint
-from . import local_client as connection
-from . import trust
+from . import connection
 from .cluster import nodes as cluster_nodes
-from .local_client import redis
+from .connection import redis
 
 SECONDS = 2
 
@@ -114,13 +112,10 @@ def sync_probe(password, user=None):
 
 def answers(node):
     """Whether a server answers there, be it that it refuses a stranger."""
-    address, port = node["address"], int(node["port"])
-    ca_file = trust.authorities(address, port)
     try:
-        plain = socket.create_connection((address, port), timeout=SECONDS)
-        with plain, trust.encrypted(plain, address, ca_file) if ca_file else plain as link:
-            link.settimeout(SECONDS)
-            link.sendall(b"PING\r\n")
-            return link.recv(64).startswith((b"+PONG", b"-NOAUTH"))
+        with connection.Connection(node["address"], node["port"], seconds=SECONDS, allow_expired=False) as link:
+            return link.call("PING") == b"PONG"
+    except connection.Refused as error:
+        return str(error).startswith("NOAUTH")
     except OSError:
         return False

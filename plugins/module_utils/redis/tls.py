@@ -1,4 +1,4 @@
-"""How far TLS is introduced at a server, and what has two doors meanwhile. Pure."""
+"""The TLS migration level of a server, and the endpoints of instances that listen on two ports. Pure functions."""
 
 from __future__ import annotations
 
@@ -14,18 +14,18 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
     View,
 )
 
-# Each leaves what works at the one before it at work; plugin_utils/redis/tls.py says what they are.
+# A migration advances one level at a time. plugin_utils/redis/tls.py describes the levels.
 LINKED = "linked"
 LEVELS = ("off", "both", LINKED, "required")
-# A Sentinel turns a replica back that follows its primary by another door than the Sentinel knows, after this time in
-# milliseconds. It has a day from when the replicas change doors until it does itself.
+# After failover-timeout (in milliseconds), Sentinel reconfigures a replica that uses a different port of the primary
+# than Sentinel does. This value allows one day between the move of the replicas and that of the Sentinels.
 PATIENT = ("failover-timeout", "86400000")
 
 
 def level(settings):
-    """Return the level of a server by its settings, as CONFIG GET has them; '' without any.
+    """Return a server's level from its CONFIG GET settings, or "" if there are no settings.
 
-    Where somebody has let it speak TLS with a certificate of his own, none is introduced.
+    A server whose certificate Cistern does not manage has the level `off`.
     """
     if not settings:
         return ""
@@ -37,37 +37,39 @@ def level(settings):
 
 
 def doors_of(nodes) -> dict[str, str]:
-    """Return {other endpoint: endpoint} of instances that have two."""
+    """Return {alternative endpoint: declared endpoint} for the instances that have a plaintext and a TLS port."""
     return {node["other"]: Endpoint(node["address"], node["port"]).key() for node in nodes if "other" in node}
 
 
 def node_by_one_door(view: NodeView, nodes) -> NodeView:
-    """Return what a node of a cluster says with each of `nodes` under its endpoint."""
-    doors = doors_of(nodes)
-    if not doors or "knows" not in view:
+    """Return a cluster node's view with each of `nodes` identified by its declared endpoint."""
+    declared = doors_of(nodes)
+    if not declared or "knows" not in view:
         return view
     known = {
-        name: {**each, "endpoint": doors.get(each["endpoint"], each["endpoint"])}
-        for name, each in view["knows"].items()
+        name: {**peer, "endpoint": declared.get(peer["endpoint"], peer["endpoint"])}
+        for name, peer in view["knows"].items()
     }
     return typing.cast("NodeView", {**view, "knows": known})
 
 
-def by_one_door(seen: View, deployment: Deployment) -> View:
-    """Return what was seen with each instance under its endpoint; one with TLS beside plain text is known by two."""
-    doors = doors_of(deployment["nodes"])
-    if not doors:
-        return seen
+def by_one_door(view: View, deployment: Deployment) -> View:
+    """Return a deployment's view with each instance identified by its declared endpoint."""
+    declared = doors_of(deployment["nodes"])
+    if not declared:
+        return view
 
-    def known(endpoint):
-        return doors.get(endpoint, endpoint)
+    def normalize(endpoint):
+        return declared.get(endpoint, endpoint)
 
     states: dict[str, NodeState] = {}
     sentinels: dict[str, SentinelState] = {}
-    for endpoint, state in seen["nodes"].items():
-        more = {"of": known(state["of"]), "replicas": [*map(known, state["replicas"])]} if state["answers"] else {}
-        states[endpoint] = typing.cast("NodeState", {**state, **more})
-    for endpoint, each in seen["sentinels"].items():
-        about = {"primary": known(each["primary"]), "replicas": [*map(known, each["replicas"])]}
-        sentinels[endpoint] = typing.cast("SentinelState", {**each, **about})
+    for endpoint, state in view["nodes"].items():
+        links = (
+            {"of": normalize(state["of"]), "replicas": [*map(normalize, state["replicas"])]} if state["answers"] else {}
+        )
+        states[endpoint] = typing.cast("NodeState", {**state, **links})
+    for endpoint, sentinel in view["sentinels"].items():
+        links = {"primary": normalize(sentinel["primary"]), "replicas": [*map(normalize, sentinel["replicas"])]}
+        sentinels[endpoint] = typing.cast("SentinelState", {**sentinel, **links})
     return {"nodes": states, "sentinels": sentinels}

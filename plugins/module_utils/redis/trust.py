@@ -1,11 +1,11 @@
-"""Which servers speak TLS, and whose certificates they show: known on each machine that has one of them.
+"""Find out from local files which endpoints require TLS, and which CAs and client certificate to use for them.
 
-playbooks/redis.yml writes it into a folder for each deployment: `endpoints` has a line "address port" for each door of
-its servers and Sentinels that speaks TLS, and `ca.crt` the CAs whose certificates count there. So nobody who opens a
-connection has to be told, and none is opened in plain text where it should not be. A door on the loopback has the
-address of its machine behind it, as others may have another server there.
+The Redis role writes a directory for each deployment. The file `endpoints` has a line "address port" for each TLS port
+of its servers and Sentinels, and `ca.crt` has its CAs. Callers therefore need no TLS options, and cannot use plaintext
+by mistake. A loopback endpoint has its machine's address in a third column, because other machines may run a different
+server on the same endpoint.
 
-It imports nothing of the toolkit but the spelling of endpoints: programs on hosts have it beside them.
+The programs on the hosts include a copy of this module; see PROGRAM_IMPORTS before adding an import.
 """
 
 import functools
@@ -16,33 +16,33 @@ import socket
 from ..host.endpoint import Endpoint
 
 FOLDER = "/etc/ssl/cistern-redis"
-# What programs of a machine show to servers that ask for it: its key is root's, and systemd hands it over to units.
-CLIENT, HANDED_OVER = "client", "redis.key"
-# X509_V_FLAG_NO_CHECK_TIME of OpenSSL, for which Python has no name.
-ANY_TIME = 0x200000
+# The base name of the machine's client certificate, and the systemd credential that passes its root-owned key to units.
+CLIENT, KEY_CREDENTIAL = "client", "redis.key"
+# OpenSSL's X509_V_FLAG_NO_CHECK_TIME, which Python does not define.
+VERIFY_NO_CHECK_TIME = 0x200000
 ENDPOINTS, AUTHORITIES = "endpoints", "ca.crt"
 
 
 def authorities(host, port):
-    """Return the file with the CAs of the server at an endpoint, '' where it speaks no TLS."""
+    """Return the path of the CA file for an endpoint, or "" if the endpoint does not use TLS."""
     try:
         folders = sorted(os.listdir(FOLDER))
     except OSError:
         return ""
     key = Endpoint(str(host), int(port)).key().split()
-    found = [
+    matches = [
         (name, machine)
         for name in folders
-        for address, at, *machine in _endpoints(os.path.join(FOLDER, name, ENDPOINTS))
-        if [address, at] == key
+        for address, listed_port, *machine in _read_endpoints(os.path.join(FOLDER, name, ENDPOINTS))
+        if [address, listed_port] == key
     ]
-    if len({name for name, _machine in found}) > 1:
-        found = [(name, machine) for name, machine in found if all(map(_is_here, machine))] or found
-    return os.path.join(FOLDER, found[0][0], AUTHORITIES) if found else ""
+    if len({name for name, _machine in matches}) > 1:
+        matches = [(name, machine) for name, machine in matches if all(map(_is_local_address, machine))] or matches
+    return os.path.join(FOLDER, matches[0][0], AUTHORITIES) if matches else ""
 
 
-def _endpoints(path):
-    """Return [address, port] of each door, and behind one on the loopback the address of its machine."""
+def _read_endpoints(path):
+    """Return [address, port] for each endpoint in a file, or [address, port, machine address] for a loopback one."""
     try:
         with open(path, encoding="utf-8") as file:
             return [line.split() for line in file if line.strip() and not line.startswith("#")]
@@ -50,59 +50,59 @@ def _endpoints(path):
         return []
 
 
-def _is_here(address):
-    """Whether an address is one of this machine."""
+def _is_local_address(address):
+    """Whether an address belongs to this machine."""
     try:
-        family, kind, protocol, _name, end = socket.getaddrinfo(address, 0, type=socket.SOCK_STREAM)[0]
-        with socket.socket(family, kind, protocol) as door:
-            door.bind(end)
+        family, kind, protocol, _name, socket_address = socket.getaddrinfo(address, 0, type=socket.SOCK_STREAM)[0]
+        with socket.socket(family, kind, protocol) as sock:
+            sock.bind(socket_address)
     except OSError:
         return False
     return True
 
 
 def own(path):
-    """Return (certificate, key) that this program shows to servers with these CAs; None where it has none.
+    """Return the paths (certificate, key) to present to servers that use this CA file, or None if none are readable.
 
-    A machine that has a Sentinel alone has it for one of the deployments, which have the same CA.
+    A Sentinel-only machine has a client certificate for only one of its deployments, which share a CA.
     """
     own_folder, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
-    handed_over = [os.path.join(credentials, HANDED_OVER)] if credentials else []
+    credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []
     for certificate in [os.path.join(own_folder, f"{CLIENT}.crt"), *sorted(glob.glob(f"{FOLDER}/*/{CLIENT}.crt"))]:
-        for key in [*handed_over, certificate[:-3] + "key"]:
+        for key in [*credential_keys, certificate[:-3] + "key"]:
             if os.path.exists(certificate) and os.access(key, os.R_OK):
                 return certificate, key
     return None
 
 
-def _has_name(host):
-    """Whether a server has to show a certificate in this name: on the loopback it can only be of this machine."""
+def _needs_name_check(host):
+    """Whether the server's certificate must match the host name. A loopback address can only be this machine."""
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
 
-def encrypted(connection, host, path, shown=(), may_have_ended=False):
-    """Return a connected socket as one that speaks TLS. Raises an OSError where its certificate does not count.
+def encrypted(sock, host, path, client_certificate=(), allow_expired=False):
+    """Wrap a connected socket in TLS. Raises OSError if the server's certificate is not trusted.
 
-    The CAs in `path` count, and none of the machine. `may_have_ended` is for whoever comes to exchange a certificate,
-    and must not be shut out by it. `shown` is what own() returns, for who comes as somebody else.
+    Only the CAs in the file `path` are trusted, not the system's. `client_certificate` is (certificate, key), and
+    defaults to the machine's. `allow_expired` lets a run connect in order to renew an expired certificate.
     """
-    shown = shown or own(path) or ()
-    written = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *shown)))
-    context = _context(path, _has_name(host), shown, may_have_ended, written)
-    return context.wrap_socket(connection, server_hostname=str(host))
+    client_certificate = client_certificate or own(path) or ()
+    file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *client_certificate)))
+    context = _create_context(path, _needs_name_check(host), client_certificate, allow_expired, file_versions)
+    return context.wrap_socket(sock, server_hostname=str(host))
 
 
 @functools.lru_cache(maxsize=8)
-def _context(path, named, shown, may_have_ended, _written):
-    # it takes 20 ms, which a machine without TLS does not pay
+def _create_context(path, check_hostname, client_certificate, allow_expired, _file_versions):
+    # The import takes 20 ms, which a machine without TLS avoids.
     import ssl
 
     context = ssl.create_default_context(cafile=path)
-    context.check_hostname = named
-    # from 3.13 on Python refuses CAs that do not say what their key is for, and servers take them
+    context.check_hostname = check_hostname
+    # Python 3.13 and later reject CAs without a key usage extension, which Redis accepts.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if may_have_ended:
-        context.verify_flags |= ANY_TIME
-    if shown:
-        context.load_cert_chain(*shown)
+    if allow_expired:
+        context.verify_flags |= VERIFY_NO_CHECK_TIME
+    if client_certificate:
+        context.load_cert_chain(*client_certificate)
     return context

@@ -13,7 +13,7 @@ import shutil
 from ansible_collections.cistern.core.plugins.module_utils.host import files, folders
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import login as redis_login
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER
 
 # What a module takes of a user.
 OPTIONS = {
@@ -25,7 +25,7 @@ OPTIONS = {
 # A user that is called so is ours, and goes when nobody wants it any more.
 PREFIX = "cistern-"
 # As whom the toolkit logs in where `default` is off; it has the same password.
-ADMIN = redis_login.ADMIN
+ADMIN = ADMIN_USER
 # Replicas and nodes of a cluster, and Sentinels, there.
 REPLICA, SENTINEL = PREFIX + "replica", PREFIX + "sentinel"
 # Among the former users: every one that is not wanted.

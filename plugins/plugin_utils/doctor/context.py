@@ -75,9 +75,13 @@ class Case:
 
     def serves(self, host, part):
         """Whether a server answers on its own machine; None where nobody was asked."""
-        if host not in self.evidence:
+        if not self.is_inspected(host, part):
             return None
         return bool((self.reported(host, part) or {}).get("answers"))
+
+    def is_inspected(self, host, part):
+        """Whether the doctor tried to query a server. It does not outside --limit, or without redis-py."""
+        return host in self.evidence and part not in self.evidence[host].get("needs_redis_py", [])
 
     def play(self, name, *more, limit=""):
         """Return the command of a playbook, for the controller; of one host where there is a limit."""

@@ -60,7 +60,8 @@ class Example(Application):
         return {
             "files": [user, *self.release["files"]],
             "users": [self["app_env_owner"]],
-            "packages": ["python3-venv"],
+            # The doctor connects to Redis from this host.
+            "packages": ["python3-venv", "python3-redis"],
             "checks": [{"command": ["python3", "-c", PYTHON_CHECK], "files": [f"{self['__app_example_dir']}/"]}],
             "claims": claims,
         }

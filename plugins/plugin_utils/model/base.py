@@ -13,17 +13,17 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 PROGRAMS = Path(__file__).resolve().parents[2] / "module_utils"
 _ELECTION_MODULES = (
-    *(f"redis/{name}.py" for name in ("__init__", "contract", "election", "local_client", "login", "trust")),
+    *(f"redis/{name}.py" for name in ("__init__", "connection", "contract", "election", "trust")),
     *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
 )
-_HOST_MODULES = ("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py")
+_HOST_MODULES = ("host/__init__.py", "host/atomic.py", "host/codes.py", "host/endpoint.py", "host/libraries.py")
 # The modules that each program imports from outside its own package.
 PROGRAM_IMPORTS = {
-    "cache": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/resp.py"),
+    "cache": (*_HOST_MODULES, *_ELECTION_MODULES),
     "backup": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/value.py", "citus/__init__.py", "citus/client.py"),
     "redis/start_guard": (
-        *(f"host/{name}.py" for name in ("atomic", "endpoint", "folders", "secrets")),
-        *(f"redis/{name}.py" for name in ("client", "connection", "login", "resp", "trust")),
+        *(f"host/{name}.py" for name in ("atomic", "endpoint", "folders", "libraries", "secrets")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),

@@ -519,12 +519,8 @@ class RedisInstance(RedisHost):
     @property
     def package_names(self):
         # redis-server requires redis-tools of the same version.
-        optional = {
-            "redis-sentinel": self.has_sentinel,
-            "python3-redis": self.reports_on_keys or self.is_backed_up,
-            "python3-cryptography": self.has_tls,
-        }
-        return ["redis-server", "redis-tools", *(name for name, is_needed in optional.items() if is_needed)]
+        optional = {"redis-sentinel": self.has_sentinel, "python3-cryptography": self.has_tls}
+        return ["redis-server", "redis-tools", "python3-redis", *filter(optional.get, optional)]
 
     def describe_packages(self):
         is_needed = self.machine["is_owner"] and self.observed["due"]["packages"] and not self.is_halted

@@ -186,7 +186,8 @@ class Sentinel(RedisHost):
 
     @property
     def package_names(self):
-        return ["redis-sentinel", "redis-tools", *(["python3-cryptography"] if self.tls_deployments else [])]
+        optional = ["python3-cryptography"] if self.tls_deployments else []
+        return ["redis-sentinel", "redis-tools", "python3-redis", *optional]
 
     def describe_packages(self):
         return self.describe_installation(self.package_names, self.report["facts"])

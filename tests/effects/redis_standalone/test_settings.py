@@ -68,9 +68,7 @@ def test_report_policy_applies_live_changes_and_defers_the_restart(selected, pla
     assert in_effect(selected, "hz") == {"20"} and in_effect(selected, "databases") == {"16"}
 
 
-def test_restarts_as_predicted_by_check_mode_without_redis_py_on_the_host(selected, playbook):
-    host = selected["debian13"]
-    host.run("dpkg --remove --force-depends python3-redis")
+def test_restarts_as_predicted_by_check_mode(selected, playbook):
     fill(selected)
     pids = {name: instance.pid() for name, instance in selected.items()}
     change = {"redis_host_config": {"databases": 20, "hz": 30}}
@@ -81,12 +79,19 @@ def test_restarts_as_predicted_by_check_mode_without_redis_py_on_the_host(select
         assert instance.pid() != pids[name]
     assert in_effect(selected, "databases") == {"20"} and in_effect(selected, "hz") == {"30"}
     assert counts(selected) == all_have(selected)
-    assert not host.host.package("python3-redis").is_installed
 
-    # Only the cache playbooks need the library.
-    assert playbook.run({}, ["--limit", host.name], name="cache").changed
-    assert host.host.package("python3-redis").is_installed
-    assert playbook.run({}, ["--limit", host.name], name="cache").changed == 0
+
+def test_installs_redis_py_on_an_existing_host_without_a_restart(selected, playbook):
+    host = selected["debian13"]
+    limit = ["--limit", host.name]
+    playbook.run({}, limit)
+    fill(selected)
+    pid = host.pid()
+    host.run("dpkg --remove --force-depends python3-redis")
+    assert "[REDIS_NOT_INSPECTED]" in playbook.run({}, [*limit, "--check"], fails=True).output
+    assert not host.host.package("python3-redis").is_installed
+    assert playbook.run({}, limit).steps(host.name) == [Message("REDIS_LIBRARY_INSTALL")]
+    assert host.pid() == pid and counts(selected) == all_have(selected)
 
 
 def test_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):

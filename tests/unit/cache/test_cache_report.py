@@ -22,8 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import 
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
-from ansible_collections.cistern.core.plugins.module_utils.redis import election
-from ansible_collections.cistern.core.plugins.module_utils.redis import local_client as connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, election
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatting as cache_said
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
@@ -557,12 +556,12 @@ def test_the_programs_can_be_loaded_without_redis(tmp_path):
         shutil.copy(file["source"], file["path"])
     loaded = (
         "import importlib, sys; sys.modules['redis'] = None; from cistern.cache import __main__, invalidate; "
-        "from cistern.redis import local_client; "
+        "from cistern.redis import connection; "
         "[importlib.import_module(f'cistern.cache.{name}') for name in __main__.VERBS.values()]; "
-        "print(local_client.MISSING)"
+        "print(connection.redis or connection.MISSING)"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert found.stdout == Text(sys.executable, "playbooks/cache.yml"), found.stderr
+    assert found.stdout == Text(sys.executable, "python3-redis"), found.stderr
 
 
 @pytest.mark.parametrize("name", ["cache_report", "cache_invalidate"])

@@ -16,8 +16,8 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import fil
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import program as warm_program
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp
-from ansible_collections.cistern.core.plugins.module_utils.redis.resp import packed
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as resp
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import packed
 from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, rights
 from messages import Message, raises
@@ -273,6 +273,8 @@ class Wire:
     def setsockopt(self, *_):
         pass
 
+    settimeout = setsockopt
+
     def sendall(self, commands):
         if self.closed or self.gone:
             raise BrokenPipeError("closed")
@@ -503,7 +505,7 @@ def slow(server, number=0, then=lambda: None):
 
 @pytest.mark.parametrize("number", [0, 999, 2500])
 def test_a_connection_that_was_idle_is_made_anew(tmp_path, monkeypatch, number):
-    monkeypatch.setattr(resp, "IDLE", 0)
+    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": slow(server, number), "two": slow(server)})
     assert [(each["state"], each["written"]) for each in result["reports"]] == [("done", 3500)] * 2
@@ -511,7 +513,7 @@ def test_a_connection_that_was_idle_is_made_anew(tmp_path, monkeypatch, number):
 
 
 def test_check_mode_makes_it_anew_as_well(monkeypatch):
-    monkeypatch.setattr(resp, "IDLE", 0)
+    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
     server = Server(None)
     source = slow(server)
     source.count = lambda: (3500, False)
@@ -525,7 +527,7 @@ def test_check_mode_makes_it_anew_as_well(monkeypatch):
 
 
 def test_a_server_that_has_restarted_meanwhile_is_filled_anew(tmp_path, monkeypatch):
-    monkeypatch.setattr(resp, "IDLE", 0)
+    monkeypatch.setattr(resp, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
     [report] = run(tmp_path, server, {"one": source})["reports"]

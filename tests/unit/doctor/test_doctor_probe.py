@@ -94,21 +94,6 @@ def answering(*replies, wait=0):
 
 
 @pytest.mark.parametrize(
-    ("reply", "says"),
-    [
-        (b"+PONG\r\n", "PONG"),
-        (b":-7\r\n", -7),
-        (b"$-1\r\n", None),
-        (b"$4\r\na\r\nb\r\n", "a\r\nb"),
-        (b"*2\r\n$1\r\na\r\n*1\r\n:1\r\n", ["a", [1]]),
-    ],
-)
-def test_replies_are_read(reply, says):
-    with doctor_resp.Connection(*answering(reply)) as connection:
-        assert connection.call("ANY") == says
-
-
-@pytest.mark.parametrize(
     ("replies", "says"),
     [
         ([b"+OK\r\n", b"+PONG\r\n"], "accepted"),

@@ -1,5 +1,6 @@
-"""The client that modules have: it needs no library, says what is refused and what is gone, and comes back."""
+"""The clients' error handling and reconnection, against a server with scripted replies."""
 
+import contextlib
 import socket
 import threading
 import time
@@ -14,13 +15,13 @@ INFO = (
     "slave0:ip=10.0.0.2,port=6379,state=online,offset=9,lag=0\r\nmaster_repl_offset:9\r\n"
     "# Keyspace\r\ndb0:keys=3,expires=1,avg_ttl=0\r\n"
 )
-# what a test gives a reply, after which the server closes the connection
+# Append this to a reply to make the server close the connection after sending it.
 THEN_CLOSES = b"(then it closes)"
 
 
 @pytest.fixture
 def server():
-    """A server that answers each command by the next of these replies."""
+    """Yield (port, replies, received requests, thread) of a server that sends the next reply for each request."""
     listening = socket.create_server(("127.0.0.1", 0))
     replies, seen = [], []
 
@@ -32,7 +33,7 @@ def server():
                 while waiting and (received := connection.recv(4096)):
                     seen.append(received)
                     reply = waiting.pop(0)
-                    if reply is None:  # it closes the connection
+                    if reply is None:  # Close the connection without a reply.
                         break
                     connection.sendall(reply.removesuffix(THEN_CLOSES))
                     if reply.endswith(THEN_CLOSES):
@@ -47,7 +48,7 @@ def bulk(text):
     return b"$%d\r\n%s\r\n" % (len(text.encode()), text.encode())
 
 
-def test_info_is_what_the_topology_reads(server):
+def test_parses_info_for_the_topology(server):
     port, replies, _seen, thread = server
     replies.append(bulk(INFO))
     thread.start()
@@ -57,7 +58,7 @@ def test_info_is_what_the_topology_reads(server):
     assert (state["role"], state["keys"], state["replicas"]) == ("primary", 3, ["10.0.0.2 6379"])
 
 
-def test_it_logs_in_and_says_what_the_server_refuses(server):
+def test_logs_in_and_raises_error_replies(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"*2\r\n$4\r\nport\r\n$4\r\n6379\r\n", b"-NOPERM no\r\n"]
     thread.start()
@@ -68,38 +69,37 @@ def test_it_logs_in_and_says_what_the_server_refuses(server):
         client.execute_command("GET", "a")
 
 
-def test_a_login_that_is_refused_is_an_answer_like_any_other(server):
+def test_rejected_login_raises_redis_error(server):
     port, replies, _seen, thread = server
-    # to the password alone, and to that of the toolkit's own user
+    # One reply for `default` and one for cistern-admin.
     replies += [b"-WRONGPASS invalid username-password pair or user is disabled.\r\n"] * 2
     thread.start()
     with pytest.raises(redis_server.RedisError, match="^WRONGPASS"):
         redis_server.Client("127.0.0.1", port, password="former").execute_command("PING")
 
 
-def test_who_serves_and_who_does_not():
+def test_recognizes_errors_that_imply_a_successful_login():
     for text in ("MISCONF cannot save", "LOADING Redis is loading the dataset in memory", "BUSY a script runs"):
         assert redis_server.serves(RuntimeError(text))
     assert not redis_server.serves(RuntimeError("NOAUTH Authentication required."))
 
 
-def client_of(server, *replies):
+def start_client(server, *replies):
     port, given, _seen, thread = server
     given += replies
     thread.start()
     return redis_server.Client("127.0.0.1", port)
 
 
-# Sentinel ends all connections of a server whose part it changes (CLIENT KILL TYPE normal, sentinel.c), and a run may
-# be waiting for just that.
+# Sentinel closes all connections to a server whose role it changes (CLIENT KILL TYPE normal in sentinel.c).
 
 
 @pytest.mark.parametrize("words", [("CONFIG", "SET", "maxmemory", "1"), ("ACL", "SAVE"), ("INFO",)])
-def test_a_connection_that_was_ended_between_two_commands_is_opened_anew(server, words):
-    client = client_of(server, b"+PONG\r\n" + THEN_CLOSES, b"+OK\r\n")
+def test_reconnects_if_closed_between_commands(server, words):
+    client = start_client(server, b"+PONG\r\n" + THEN_CLOSES, b"+OK\r\n")
     assert client.execute_command("PING") == "PONG"
     until = time.monotonic() + 10
-    while not client._connection.ended() and time.monotonic() < until:
+    while not client._connection.is_closed_by_server() and time.monotonic() < until:
         time.sleep(0.01)
     assert client.execute_command(*words) == "OK"
 
@@ -107,28 +107,28 @@ def test_a_connection_that_was_ended_between_two_commands_is_opened_anew(server,
 @pytest.mark.parametrize(
     "words", [("INFO", "server"), ("config", "get", "*"), ("ACL", "LIST"), ("SENTINEL", "MASTERS")]
 )
-def test_a_question_whose_answer_was_lost_is_asked_again(server, words):
-    client = client_of(server, None, b"+answer\r\n")
+def test_retries_a_read_only_command_after_a_lost_reply(server, words):
+    client = start_client(server, None, b"+answer\r\n")
     assert client.execute_command(*words) == "answer"
 
 
 @pytest.mark.parametrize("words", [("CONFIG", "SET", "maxmemory", "1"), ("BGSAVE",), ("SENTINEL", "RESET", "cache")])
-def test_what_changes_a_server_is_not_sent_twice(server, words):
-    client = client_of(server, None, b"+OK\r\n")
+def test_never_repeats_a_modifying_command(server, words):
+    client = start_client(server, None, b"+OK\r\n")
     with pytest.raises(OSError):
         client.execute_command(*words)
     assert client.execute_command("PING") == "OK"
 
 
-def test_a_question_that_is_lost_twice_is_lost(server):
-    client = client_of(server, None, None, b"+PONG\r\n")
+def test_retries_only_once(server):
+    client = start_client(server, None, None, b"+PONG\r\n")
     with pytest.raises(OSError):
         client.info()
     assert client.execute_command("PING") == "PONG"
 
 
-def test_half_a_transaction_goes_to_no_other_connection(server):
-    client = client_of(server, b"+OK\r\n" + THEN_CLOSES, b"+OK\r\n")
+def test_does_not_continue_a_transaction_on_a_new_connection(server):
+    client = start_client(server, b"+OK\r\n" + THEN_CLOSES, b"+OK\r\n")
     with pytest.raises(OSError):
         client.together(("INFO",), ("CONFIG", "SET", "maxmemory", "1"))
     assert [word for word in (b"INFO", b"CONFIG") if any(word in each for each in server[2])] == []
@@ -140,11 +140,11 @@ def test_half_a_transaction_goes_to_no_other_connection(server):
     [
         ([b"+OK\r\n", b"+QUEUED\r\n", b"+QUEUED\r\n", b"*2\r\n+OK\r\n:1\r\n"], None, "EXEC"),
         ([b"+OK\r\n", b"+QUEUED\r\n", b"+QUEUED\r\n", b"*2\r\n+OK\r\n-ERR bad\r\n"], "bad", "EXEC"),
-        # what is refused at once leaves nothing behind that would be carried out with the next commands
+        # A command that is rejected while queuing must not leave the transaction open.
         ([b"+OK\r\n", b"-ERR unknown\r\n"], "unknown", "CLIENT"),
     ],
 )
-def test_commands_run_together_or_not_at_all(server, answers, refused, sent):
+def test_runs_a_transaction_completely_or_not_at_all(server, answers, refused, sent):
     port, replies, seen, thread = server
     replies += [*answers, b"+PONG\r\n"]
     thread.start()
@@ -156,19 +156,82 @@ def test_commands_run_together_or_not_at_all(server, answers, refused, sent):
     else:
         client.together(*commands)
     assert sent.encode() in seen[-1]
-    # on a new connection where the old one has begun what was not ended
+    # After a failed transaction, this uses a new connection.
     assert client.execute_command("PING") == "PONG"
 
 
-def test_one_that_is_gone_is_not_waited_for_as_long_as_a_call(monkeypatch):
-    asked = []
+def test_connect_timeout_is_shorter_than_the_command_timeout(monkeypatch):
+    timeouts = []
 
     def connect(_endpoint, timeout):
-        asked.append(timeout)
+        timeouts.append(timeout)
         raise ConnectionRefusedError
 
     monkeypatch.setattr(socket, "create_connection", connect)
     for client in (redis_server.Client("::1", 1), redis_server.Client("::1", 1, seconds=2, connect_seconds=2)):
         with pytest.raises(OSError):
             client.execute_command("PING")
-    assert asked == [redis_connection.CONNECT_PATIENCE, 2] and redis_connection.PATIENCE >= 60
+    assert timeouts == [redis_connection.CONNECT_TIMEOUT_SECONDS, 2] and redis_connection.COMMAND_TIMEOUT_SECONDS >= 60
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "NOAUTH Authentication required.",
+        "LOADING Redis is loading the dataset in memory",
+        "MOVED 1 10.0.0.1:6379",
+        "READONLY You can't write against a read only replica.",
+        "ERR max number of clients reached",
+    ],
+)
+def test_error_reply_keeps_its_prefix_and_the_connection(server, text):
+    port, replies, seen, thread = server
+    replies += [f"-{text}\r\n".encode(), b"+PONG\r\n"]
+    thread.start()
+    with redis_connection.Connection("127.0.0.1", port) as connection:
+        with pytest.raises(redis_connection.Refused) as caught:
+            connection.call("GET", "a")
+        assert str(caught.value) == text and connection.call("PING") == b"PONG"
+    assert seen == [redis_connection.packed("GET", "a"), redis_connection.packed("PING")]
+
+
+def test_connection_never_reconnects_implicitly(server):
+    port, replies, seen, thread = server
+    replies += [None, b"+PONG\r\n"]
+    thread.start()
+    connection = redis_connection.Connection("127.0.0.1", port)
+    for _attempt in range(2):
+        with pytest.raises(OSError):
+            connection.call("PING")
+    assert len(seen) == 1
+    assert connection.revived() and connection.call("PING") == b"PONG"
+
+
+def test_job_client_sends_only_auth_and_select_and_does_not_retry(server):
+    port, replies, seen, thread = server
+    replies += [b"+OK\r\n", b"+OK\r\n", b"+PONG\r\n", None]
+    thread.start()
+    client = redis_connection.connect(["127.0.0.1"], port, "secret", "job", db=2)
+    with pytest.raises(redis_connection.redis.ConnectionError):
+        client.execute_command("INCR", "a")
+    assert [request.split()[2] for request in seen] == [b"AUTH", b"SELECT", b"PING", b"INCR"]
+
+
+def test_pipeline_returns_strings_and_raises_the_first_error(server):
+    client = start_client(server, b"+OK\r\n:7\r\n$-1\r\n", b"-ERR first\r\n-ERR second\r\n", b"+PONG\r\n")
+    assert client.many([("A",), ("B",), ("C",)]) == ["OK", "7", ""]
+    with pytest.raises(redis_server.RedisError, match="^first$"):
+        client.many([("A",), ("B",)])
+    assert client.execute_command("PING") == "PONG"
+
+
+@pytest.mark.parametrize(
+    ("reply", "error"),
+    [(b"\n\n$5\r\nREDIS", None), (b"$9\r\nREDIS", ConnectionError), (b"\n-NOMASTERLINK\r\n", redis_connection.Refused)],
+)
+def test_streams_a_snapshot_or_fails(server, reply, error):
+    port, replies, _seen, thread = server
+    replies.append(reply + THEN_CLOSES)
+    thread.start()
+    with pytest.raises(error) if error else contextlib.nullcontext():
+        assert b"".join(redis_connection.Connection("127.0.0.1", port).stream_snapshot()) == b"REDIS"

@@ -1,4 +1,4 @@
-"""Who counts as connected to a server, by what CLIENT LIST has on old and new versions."""
+"""Which entries of CLIENT LIST count as clients, on old and new Redis versions."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
@@ -14,7 +14,7 @@ CART = "id=7 addr=[fd00::7]:5007 laddr=[fd00::1]:6379 name= flags=N user=cart cm
 
 
 class Server:
-    """Answers each CLIENT LIST with the next of these lists; the last one stays."""
+    """Returns the next list for each CLIENT LIST, and repeats the last one."""
 
     def __init__(self, *lists):
         self.lists = list(lists)
@@ -33,8 +33,8 @@ def waited(monkeypatch):
     return found
 
 
-def test_servers_and_who_has_not_said_a_word_are_nobody():
-    """A connection that has yet to log in shows as that of `default`: a health check is no application."""
+def test_ignores_replicas_sentinels_and_connections_without_a_command():
+    """A connection is listed as `default` until it logs in, but may be only a TCP health check."""
     server = Server([REPLICA, SENTINEL, SILENT, WORKS, CART])
     assert connected.by_user(server) == {"default": ["10.0.0.5"], "cart": ["fd00::7"]}
 
@@ -44,21 +44,21 @@ def test_servers_and_who_has_not_said_a_word_are_nobody():
     [
         ([[SILENT, CART]], [], 1),
         ([[WORKS]], ["10.0.0.5"], 1),
-        # another host's module has asked how the server is, and has gone
+        # A module on another host checked the server's health and disconnected.
         ([[IDLE], []], [], 2),
-        # the pool of an application has asked the same, and stays
+        # An application's connection pool sent the same command and stays connected.
         ([[IDLE], [IDLE]], ["10.0.0.6"], 2),
-        # each look finds another one that has just logged in, until one works
+        # The second sample has a different connection, which counts only if it runs application commands.
         ([[IDLE], [IDLE.replace("id=6", "id=8")]], [], 2),
         ([[IDLE], [WORKS]], ["10.0.0.5"], 2),
     ],
 )
-def test_who_works_as_a_user_is_told_from_who_passes(lists, found, looks, waited):
+def test_distinguishes_application_clients_from_health_checks(lists, found, looks, waited):
     assert connected.working_as(Server(*lists), "default") == found
     assert len(waited) == looks - 1
 
 
-def test_the_port_that_clients_came_by_is_known_to_old_servers_machines(monkeypatch):
+def test_filters_by_port_with_and_without_laddr(monkeypatch):
     """CLIENT LIST has no laddr before 6.2."""
     old = [" ".join(word for word in line.split() if word[:6] != "laddr=") for line in (WORKS, IDLE, CART)]
     monkeypatch.setattr(ports, "peers", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port])

@@ -1,50 +1,41 @@
-"""As whom the toolkit logs in with redis_password: tried first is who it is, so that no server notes a refusal."""
+"""The users that are tried with redis_password. The right one comes first, so that the ACL log stays empty."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import login, resp
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 
-OPEN, CLOSED = "port 6379\nuser cart on\n", "port 0\ntls-port 7380\nuser default off sanitize-payload #12 ~* &* +@all\n"
-BOTH = ["", "cistern-admin"]
-
-
-@pytest.fixture
-def machine(tmp_path, monkeypatch):
-    """Give the machine these files."""
-
-    def has(**texts):
-        for name, text in texts.items():
-            (tmp_path / f"{name}.conf").write_text(text, encoding="utf-8")
-
-    monkeypatch.setattr(login, "FILES", f"{tmp_path}/*.conf")
-    return has
+DEFAULT_ON = "port 6379\nuser cart on\n"
+DEFAULT_OFF = "port 0\ntls-port 7380\nuser default off sanitize-payload #12 ~* &* +@all\n"
+USERS = ["", "cistern-admin"]
 
 
-def test_the_files_of_a_machine_tell_it_by_the_port(machine):
-    assert login.users(6379) == BOTH
-    machine(redis=OPEN, sentinel="port 26379\nuser default on\n")
-    # nothing is known of the last, which is another machine's
-    assert [login.users(port) for port in (6379, 26379, 6390)] == [BOTH] * 3
-    machine(other=CLOSED)
-    assert [login.users(port)[0] for port in (6379, 26379, 7380, 6390)] == ["", "", *[BOTH[1]] * 2]
+def test_orders_users_by_the_configuration_file_with_that_port(tmp_path, monkeypatch):
+    monkeypatch.setattr(connection, "CONFIG_FILES", f"{tmp_path}/*.conf")
+    assert connection.list_login_users(6379) == USERS
+    (tmp_path / "redis.conf").write_text(DEFAULT_ON)
+    (tmp_path / "sentinel.conf").write_text("port 26379\nuser default on\n")
+    # Port 6390 belongs to another machine.
+    assert [connection.list_login_users(port) for port in (6379, 26379, 6390)] == [USERS] * 3
+    (tmp_path / "other.conf").write_text(DEFAULT_OFF)
+    assert [connection.list_login_users(port)[0] for port in (6379, 26379, 7380, 6390)] == ["", "", *[USERS[1]] * 2]
 
 
-class Server(resp.Connection):
-    """Takes the password of these users alone."""
+class FakeConnection(connection.Connection):
+    """Accepts the password for the given users only."""
 
-    def __init__(self, *takes):
-        self.takes, self.seen = takes, []
+    def __init__(self, *accepted):
+        self.accepted, self.tried = accepted, []
 
     def call(self, *words):
         _auth, *names, _password = words
-        self.seen.append("".join(names))
-        if self.seen[-1] not in self.takes:
-            raise resp.Refused("WRONGPASS invalid username-password pair or user is disabled.")
+        self.tried.append("".join(names))
+        if self.tried[-1] not in self.accepted:
+            raise connection.Refused("WRONGPASS invalid username-password pair or user is disabled.")
 
 
-def test_the_others_are_tried_where_the_first_is_refused():
-    for takes, seen in ((BOTH, [""]), (BOTH[1:], BOTH)):
-        server = Server(*takes)
-        server.log_in("sesame", BOTH)
-        assert server.seen == seen
-    with pytest.raises(resp.Refused):
-        Server().log_in("sesame", BOTH)
+def test_tries_the_next_user_after_a_rejected_login():
+    for accepted, tried in ((USERS, [""]), (USERS[1:], USERS)):
+        fake = FakeConnection(*accepted)
+        fake.log_in("sesame", USERS)
+        assert fake.tried == tried
+    with pytest.raises(connection.Refused):
+        FakeConnection().log_in("sesame", USERS)

@@ -1,4 +1,4 @@
-"""For whom a real server takes the owner of a certificate.
+"""Login by client certificate, against a real server.
 
 REDIS_TEST_SERVER is the path of a redis-server of 8.6 or later, which Debian does not have yet.
 """
@@ -10,10 +10,11 @@ import time
 
 import certificates
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import resp, trust, users
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import trust, users
 
 SERVER = os.environ.get("REDIS_TEST_SERVER")
-pytestmark = pytest.mark.skipif(not SERVER, reason="REDIS_TEST_SERVER names no redis-server of 8.6 or later")
+pytestmark = pytest.mark.skipif(not SERVER, reason="REDIS_TEST_SERVER is not set to a redis-server 8.6 or later")
 HOST = "127.0.0.1"
 CONF = """
 port 0
@@ -41,8 +42,8 @@ def default(request):
 
 
 @pytest.fixture
-def asked(authority, default, tmp_path, monkeypatch):
-    """Return what says as whom the server knows a name, by a certificate of this CA or of another."""
+def whoami(authority, default, tmp_path, monkeypatch):
+    """Return a function that connects with a certificate for a name, and returns the result of ACL WHOAMI."""
     with socket.create_server((HOST, 0)) as free:
         port = free.getsockname()[1]
     (tmp_path / "ca.crt").write_text(authority.pem())
@@ -55,11 +56,11 @@ def asked(authority, default, tmp_path, monkeypatch):
     (tmp_path / "redis.conf").write_text(text)
     server = subprocess.Popen([SERVER, "redis.conf"], cwd=tmp_path, stdout=subprocess.DEVNULL)
 
-    def ask(name, by=authority):
-        made = by.certificate_for(tmp_path / f"shown-{time.monotonic_ns()}", name)
-        monkeypatch.setattr(resp.Connection, "shown", (made["sslcert"], made["sslkey"]))
-        with resp.Connection(HOST, port) as connection:
-            return resp.text_of(connection.call("ACL", "WHOAMI"))
+    def query(name, by=authority):
+        files = by.certificate_for(tmp_path / f"client-{time.monotonic_ns()}", name)
+        monkeypatch.setattr(redis_connection.Connection, "client_certificate", (files["sslcert"], files["sslkey"]))
+        with redis_connection.Connection(HOST, port) as connection:
+            return redis_connection.decode_reply(connection.call("ACL", "WHOAMI"))
 
     for _attempt in range(100):
         try:
@@ -67,15 +68,15 @@ def asked(authority, default, tmp_path, monkeypatch):
             break
         except ConnectionRefusedError:
             time.sleep(0.05)
-    yield ask
+    yield query
     server.kill()
     server.wait()
 
 
-def test_a_certificate_is_the_login_of_the_user_whose_name_it_has(asked, default):
-    assert asked("chat") == "chat"
-    for nobody in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
-        with pytest.raises(resp.Refused, match="NOAUTH"):
-            asked(nobody)
+def test_certificate_logs_in_as_the_user_in_its_common_name(whoami, default):
+    assert whoami("chat") == "chat"
+    for name in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
+        with pytest.raises(redis_connection.Refused, match="NOAUTH"):
+            whoami(name)
     with pytest.raises(OSError):
-        asked("chat", by=certificates.Authority.unknown())
+        whoami("chat", by=certificates.Authority.unknown())

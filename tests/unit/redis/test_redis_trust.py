@@ -1,4 +1,4 @@
-"""Whom runs and programs take for a server. A stand-in shows certificates, and keeps what it is sent."""
+"""Verification of server certificates, against a TLS listener that records what it receives."""
 
 import contextlib
 import os
@@ -11,12 +11,10 @@ import certificates
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
-from ansible_collections.cistern.core.plugins.module_utils.redis import local_client, trust
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, trust
 
 OURS, PUBLIC = certificates.Authority.unknown(), certificates.Authority.unknown("a CA that the machine trusts")
 PASSWORD = "throw-away"
-# the redis-py of hosts knows no other way
-pytestmark = pytest.mark.filterwarnings("ignore:.*lib_name and lib_version will be removed")
 
 
 class Listener(socketserver.BaseRequestHandler):
@@ -32,22 +30,22 @@ class Listener(socketserver.BaseRequestHandler):
 
 @pytest.fixture(autouse=True, params=[0, ssl.VERIFY_X509_STRICT], ids=["Python 3.11", "Python 3.13"])
 def machine(request, tmp_path, monkeypatch):
-    """It trusts a CA for everything. A newer Python is strict, and no CA here says what its key is for."""
+    """Simulate a system that trusts a public CA, with and without Python 3.13's strict check of the CAs' key usage."""
     usual = ssl.create_default_context
 
-    def of_this_python(**options):
+    def create_context(**options):
         context = usual(**options)
         context.verify_flags = context.verify_flags & ~ssl.VERIFY_X509_STRICT | request.param
         return context
 
-    monkeypatch.setattr(ssl, "create_default_context", of_this_python)
+    monkeypatch.setattr(ssl, "create_default_context", create_context)
     (tmp_path / "public.crt").write_text(PUBLIC.pem())
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "public.crt"))
 
 
 @pytest.fixture
 def server(tmp_path, monkeypatch):
-    """The one of a deployment on this machine; `shows()` gives it a certificate that ends in so many hours."""
+    """A listener on a deployment's TLS endpoint. `shows()` sets its certificate, which expires in `hours`."""
 
     def shows(authority, address="192.0.2.1", hours=1):
         times = {"since": -2 * certificates.HOUR, "until": hours * certificates.HOUR}
@@ -55,8 +53,6 @@ def server(tmp_path, monkeypatch):
         found.context.load_cert_chain(pair["sslcert"], pair["sslkey"])
 
     monkeypatch.setattr(trust, "FOLDER", str(tmp_path))
-    # a newer redis-py tries again for some seconds
-    monkeypatch.setattr("redis.retry.sleep", lambda _seconds: None)
     with socketserver.TCPServer(("127.0.0.1", 0), Listener) as found:
         found.port, found.ca = found.server_address[1], tmp_path / "cache" / trust.AUTHORITIES
         found.ca.parent.mkdir()
@@ -71,10 +67,10 @@ def server(tmp_path, monkeypatch):
         found.shutdown()
 
 
-def gets_the_password_of_a_program(server):
-    # the stand-in answers nobody
+def receives_job_password(server):
+    # The listener never replies.
     with pytest.raises(redis.ConnectionError):
-        local_client.connect(["127.0.0.1"], server.port, PASSWORD, "cistern-backup")
+        connection.connect(["127.0.0.1"], server.port, PASSWORD, "cistern-backup")
     return PASSWORD.encode() in server.received
 
 
@@ -83,35 +79,35 @@ def gets_the_password_of_a_program(server):
     [
         (OURS, "192.0.2.1", True),
         (OURS, "192.0.2.2", False),
-        # who answers there is on this machine
+        # The name is not checked on a loopback address.
         (OURS, "127.0.0.1", True),
         (PUBLIC, "127.0.0.1", False),
         (certificates.Authority.unknown(), "127.0.0.1", False),
     ],
 )
 @pytest.mark.parametrize("hours", [1, -1])
-def test_a_run_reaches_a_server_whose_certificate_has_ended(server, authority, host, reached, hours):
-    """It is the run that brings a new one."""
+def test_modules_verify_ca_and_name_but_accept_expired_certificates(server, authority, host, reached, hours):
+    """A run must be able to connect in order to renew the certificate."""
     server.shows(authority, hours=hours)
     outcome = contextlib.nullcontext() if reached else pytest.raises(ssl.SSLCertVerificationError)
     with socket.create_connection(server.server_address) as plain, outcome:
-        trust.encrypted(plain, host, str(server.ca), may_have_ended=True).close()
+        trust.encrypted(plain, host, str(server.ca), allow_expired=True).close()
 
 
 @pytest.mark.parametrize("authority, hours, gets", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])
-def test_a_program_gives_its_password_to_a_server_of_its_deployment_alone(server, authority, hours, gets):
-    """Any user of a machine may take the port while the server is down, and have a certificate of a public CA."""
+def test_jobs_send_the_password_only_to_a_valid_certificate_of_their_ca(server, authority, hours, gets):
+    """While the server is down, any local user could listen on its port with a certificate from a public CA."""
     server.shows(authority, hours=hours)
-    assert gets_the_password_of_a_program(server) == gets
+    assert receives_job_password(server) == gets
 
 
-def test_a_program_that_goes_on_shows_its_new_certificate(server, tmp_path):
+def test_running_job_presents_a_renewed_client_certificate(server, tmp_path):
     server.shows(OURS)
     for name in ("first", "second"):
         pair = OURS.certificate_for(tmp_path / name, name)
         for path in pair.values():
             os.replace(path, server.ca.with_name(os.path.basename(path)))
-        assert gets_the_password_of_a_program(server)
+        assert receives_job_password(server)
         assert server.callers[-1]["subject"] == ((("commonName", name),),)
 
 

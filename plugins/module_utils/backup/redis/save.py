@@ -5,7 +5,7 @@ It is the way back from a restore, while clients write nothing: each primary is 
 
 import time
 
-from ...redis.local_client import redis
+from ...redis.connection import redis
 from ..errors import BackupFailed
 from . import metrics, sets, shards, take
 from .listing import KEPT

@@ -6,7 +6,7 @@ import subprocess
 import time
 import typing
 
-from ...redis.local_client import redis
+from ...redis.connection import redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
 

@@ -7,10 +7,10 @@ its own slots alone whether they are on their way, so all of them are asked.
 import time
 import typing
 
-from ...redis import local_client as connection
+from ...redis import connection
 from ...redis.cluster import nodes as cluster_nodes
+from ...redis.connection import redis
 from ...redis.election import Election, elect, endpoint_key, loaded, observe_shard, sync_probe, with_its_keys
-from ...redis.local_client import redis
 from ..errors import BackupFailed
 from . import sets
 

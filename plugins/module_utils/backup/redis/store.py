@@ -6,7 +6,7 @@ It is the way back from a restore: the data of a primary that takes no writes, a
 import os
 import time
 
-from ...redis.local_client import redis
+from ...redis.connection import redis
 from ..errors import BackupFailed
 from . import metrics, samples, take
 from .keyspace import keyspace

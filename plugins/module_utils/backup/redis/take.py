@@ -7,10 +7,10 @@ import time
 
 from ...host import atomic
 from ...host.codes import text_of
-from ...redis import local_client as connection
+from ...redis import connection
 from ...redis.cluster import slots as redis_slots
+from ...redis.connection import redis
 from ...redis.election import answers, elect
-from ...redis.local_client import redis
 from ..errors import BackupFailed, NotReachable
 from ..metrics import last_moment
 from . import aof, metrics, rdb, retention, samples, sets, shards

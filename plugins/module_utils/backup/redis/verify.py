@@ -6,8 +6,8 @@ import shutil
 import time
 
 from ...host.codes import text_of, with_context
+from ...redis.connection import redis
 from ...redis.election import elect
-from ...redis.local_client import redis
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import aof, metrics, rdb, samples, sets, shards, take
 from .keyspace import keyspace

@@ -10,9 +10,9 @@ import time
 
 from ...host import atomic
 from ...host.codes import with_context
-from ...redis import local_client as connection
+from ...redis import connection
+from ...redis.connection import redis
 from ...redis.election import elect, observe_shard, with_its_keys
-from ...redis.local_client import redis
 from . import metrics
 from .survey import survey
 

@@ -6,7 +6,7 @@ Arguments of commands are values of the application and stay out: of a slow comm
 import statistics
 import time
 
-from ...redis.local_client import redis
+from ...redis.connection import redis
 from ..key_names import shown
 from .walk import SHA
 

@@ -8,7 +8,7 @@ import hashlib
 import struct
 import time
 
-from ...redis.local_client import redis
+from ...redis.connection import redis
 from .. import node
 
 # A client waits for one page at most, so pages are small: 50 us. With 16 keys a client at this server waits 5 % longer

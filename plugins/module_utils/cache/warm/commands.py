@@ -5,7 +5,7 @@ import random
 import re
 import time
 
-from ...redis.resp import packed
+from ...redis.connection import packed
 from ..key_patterns import Pattern
 
 # What exists is kept or replaced, and a collection is there whole, with its time to live, or not at all.
@@ -148,7 +148,7 @@ def _text(value):
 def missing(connection, keys):
     """Return how many of these keys are not there. One command each: a cluster takes no other for several keys."""
     connection.send(b"".join(packed("EXISTS", key) for key in keys))
-    return connection.lines(len(keys)).count(b":0")
+    return connection.read_replies(len(keys)).count(0)
 
 
 class Pace:

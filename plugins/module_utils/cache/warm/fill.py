@@ -5,7 +5,7 @@ import time
 import typing
 
 from ...host.codes import with_context, with_default
-from ...redis.resp import Refused
+from ...redis.connection import Refused
 from .commands import SCRIPT, Empty, Memory, Pace, Packer, Unfit, end_of, missing, shortest_life
 from .slots import Slots
 from .sources import Broken, Failed, Gone
@@ -177,15 +177,15 @@ class Filling:
 
     def _counted(self, count, position):
         """Count the answers to a batch; the first one that says so ends the family."""
-        lines = self._connection.lines(count)
-        written = lines.count(b"+OK") + lines.count(b":1")
-        kept = lines.count(b"$-1") + lines.count(b":0")
+        replies = self._connection.read_replies(count)
+        written = replies.count(b"OK") + replies.count(1)
+        kept = replies.count(None) + replies.count(0)
         self.report["written"] += written
         self.report["kept"] += kept
         if written + kept < count:
-            for line in lines:
-                if line[:1] == b"-":
-                    self._refused(line[1:].decode(errors="replace"))
+            for reply in replies:
+                if isinstance(reply, Refused):
+                    self._refused(str(reply))
         if self._whole:
             self._position = position
 

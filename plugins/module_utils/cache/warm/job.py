@@ -11,7 +11,7 @@ import os
 import time
 from time import monotonic as clock
 
-from ...redis import resp
+from ...redis import connection as resp
 from . import checkpoint, sources
 from . import fill as warm
 from .commands import Packer, Unfit, missing

@@ -9,7 +9,7 @@ import signal
 import sys
 
 from ...host.codes import with_context, with_default
-from ...redis import resp
+from ...redis import connection as resp
 from . import job as warm_job
 from . import watch
 from .describe import sentence

@@ -7,7 +7,7 @@ here, where no unit has to be tied to another's and the hooks of Sentinel stay t
 import os
 import time
 
-from ...redis import resp
+from ...redis import connection as resp
 from . import checkpoint
 from . import job as warm_job
 

@@ -8,7 +8,7 @@ import time
 import uuid
 
 from ...host.codes import with_default
-from ...redis import resp
+from ...redis import connection as resp
 from . import checkpoint
 from . import job as warm_job
 

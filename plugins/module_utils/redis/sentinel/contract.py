@@ -80,6 +80,8 @@ class Have(typing.TypedDict):
     unknown: dict[str, str]
     # Replica endpoints of each monitor that neither the inventory nor the primary lists.
     stale: dict[str, list[str]]
+    # Notes on state that check mode could not inspect.
+    uninspected: list[str]
     no_password: list[str]
     users: dict[str, str]
     users_running: dict[str, str]

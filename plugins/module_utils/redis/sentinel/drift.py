@@ -4,6 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
@@ -48,7 +49,13 @@ def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
     have = redis_sentinel_state.observe(want, link)
     names = sorted({*needed(want, have), *have["blocked"]})
     if names:
-        redis_sentinel_state.settle(want, have, names)
+        try:
+            redis_sentinel_state.settle(want, have, names)
+        except LibraryMissing:
+            # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
+            if not want["check"]:
+                raise
+            have["uninspected"] = [UNINSPECTED.format(f"the current primary of {', '.join(names)}")]
     return have, _plan_guarded(want, have)
 
 

@@ -57,6 +57,7 @@ def observe(want: Want, link: Link) -> Have:
         "blocked": {},
         "unknown": {},
         "stale": {},
+        "uninspected": [],
         "no_password": redis_users.missing(want["users"]),
         "users": {},
         "users_running": {},

@@ -15,6 +15,7 @@ import time
 
 from ...host import atomic
 from .. import conf, data_files, data_sets, include, modes
+from ..connection import LibraryMissing
 from . import state
 from .decision import Action, Decision, Situation, decide
 from .peers import ERRORS, Peers
@@ -67,7 +68,7 @@ class Guard:
                 is_due and attempts == RECOVERY_ATTEMPTS
             )
             if decision.action is Action.BLOCK or has_given_up:
-                self.report_block(decision, situation)
+                self.report_block(decision.reason, [] if any(peer.is_primary for peer in found) else missing)
                 # Polling until the timeout is cheaper than counting the keys again after each RestartSec.
                 if request or has_given_up or situation.is_overdue:
                     return False
@@ -83,13 +84,12 @@ class Guard:
         self.keep_files(is_confirmed=True)
         return True
 
-    def report_block(self, decision: Decision, situation: Situation):
+    def report_block(self, reason, waits_for=()):
         message = (
-            f"[REDIS_START_BLOCKED] {self.unit} was not started. {decision.reason} See "
+            f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See "
             f"docs/redis-start-guard.md. To start it anyway: touch {state.get_path(self.unit, 'override')}"
         )
         if message not in self.messages:
-            waits_for = [] if any(peer.is_primary for peer in situation.peers) else situation.missing
             with contextlib.suppress(OSError):
                 state.write(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
         self.log(message)
@@ -167,7 +167,11 @@ def main(operation, unit) -> int:
     else:
         if (request := state.take_request(unit)) != state.RESTART:
             guard = Guard(unit)
-            if not guard.check(request):
+            try:
+                if not guard.check(request):
+                    return 1
+            except LibraryMissing:
+                guard.report_block("Its data cannot be compared with the other members: install python3-redis.")
                 return 1
             with contextlib.suppress(OSError):
                 state.write(unit, "report", "\n".join(guard.messages))

@@ -9,15 +9,15 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from ...host.endpoint import Endpoint
-from .. import data_files, data_sets, resp
+from .. import data_files, data_sets
 from ..cluster import nodes as cluster_nodes
-from ..connection import Client, RedisError, pairs
+from ..connection import Client, Connection, RedisError, Refused, pairs
 from .decision import Peer
 
 QUERY_TIMEOUT_SECONDS = 3
 # A server sends a newline every second while it prepares the snapshot.
 TRANSFER_TIMEOUT_SECONDS = 60
-ERRORS = (OSError, RedisError, resp.Refused)
+ERRORS = (OSError, RedisError, Refused)
 
 
 class Peers:
@@ -32,7 +32,7 @@ class Peers:
         self.is_replica = bool(self.myself.get("of") or settings["replicaof"])
         if settings.get("tls-cert-file"):
             # The server presents the same certificate on its replication links.
-            resp.Connection.shown = (settings["tls-cert-file"], settings["tls-key-file"])
+            Connection.client_certificate = (settings["tls-cert-file"], settings["tls-key-file"])
 
     def _read_cluster_nodes(self):
         path = os.path.join(data_files.get_path(self.settings), self.settings.get("cluster-config-file", "nodes.conf"))
@@ -98,7 +98,7 @@ class Peers:
 
     def _connect(self, host):
         address, port = self.reached[host].split()
-        return resp.Connection(address, port, None, self.settings.get("requirepass"), TRANSFER_TIMEOUT_SECONDS)
+        return Connection(address, port, None, self.settings.get("requirepass"), TRANSFER_TIMEOUT_SECONDS)
 
     def promote(self, host, without_vote):
         """Make a cluster replica the primary of its shard."""

@@ -12,6 +12,7 @@ __doctor_findings:
   kernel-somaxconn: {severity: warning, part: Hosts, means: "net.core.somaxconn is below tcp-backlog; a note in a container"}
   clock-unsynchronized: {severity: warning, part: Hosts, means: nothing keeps the clock right}
   clock-differs: {severity: warning, part: Hosts, means: the clocks of two hosts differ}
+  redis-py-missing: {severity: critical, part: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
   disk-full: {severity: critical, part: Hosts, means: a disk of data or logs has no room}
   disk-low: {severity: warning, part: Hosts, means: a disk of data or logs fills up}
   disk-files: {severity: critical, part: Hosts, means: a disk of data or logs takes no more files}

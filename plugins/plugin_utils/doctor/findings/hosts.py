@@ -23,6 +23,20 @@ def judge(case):
         yield from _clock(case, host, machine)
     yield from _disks(case)
     yield from _clocks(case)
+    yield from _find_missing_redis_py(case)
+
+
+def _find_missing_redis_py(case):
+    names = {"redis": "Redis", "sentinel": "Sentinel"}
+    for host, state in case.evidence.items():
+        skipped = [names[part] for part in state.get("needs_redis_py", [])]
+        severity = "critical" if skipped else "warning"
+        if state.get("app", {}).get("needs_redis_py"):
+            skipped.append("the application's connections to Redis")
+        if skipped:
+            message = f"Cannot inspect {' and '.join(skipped)}, because python3-redis is not installed."
+            fix = f"ansible {case.want['inventory']} {word(host)} --become -m ansible.builtin.apt -a name=python3-redis"
+            yield case.found("redis-py-missing", host, message, {"package": "python3-redis"}, fix, severity)
 
 
 def _kernel(case, host, machine):

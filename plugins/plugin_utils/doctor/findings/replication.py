@@ -52,7 +52,7 @@ def primaries(case, deployment):
 
 
 def _deployment(case, name, deployment):
-    observed = [node["host"] for node in deployment["nodes"] if node["host"] in case.evidence]
+    observed = [node["host"] for node in deployment["nodes"] if case.is_inspected(node["host"], "redis")]
     found = infos(case, deployment)
     if not observed:
         return

@@ -12,7 +12,7 @@ LEAST = 3
 def judge(case):
     """Yield findings."""
     for deployment in case.want["deployments"].values():
-        ends = {each["host"]: each for each in deployment["sentinels"] if each["host"] in case.evidence}
+        ends = {each["host"]: each for each in deployment["sentinels"] if case.is_inspected(each["host"], "sentinel")}
         if modes.of_deployment(deployment).has_sentinels and ends:
             yield from _deployment(case, monitor_name(deployment), deployment, ends)
     for host, want, state in case.having("sentinel"):

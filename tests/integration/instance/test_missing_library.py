@@ -1,0 +1,77 @@
+"""Without redis-py, a running server is never reported as stopped, and the start guard starts nothing unverified."""
+
+import contextlib
+import sys
+from unittest import mock
+
+import local_start_guard
+import pytest
+from local_deployment import Deployment
+from local_doctor import diagnose
+from local_host import ModuleFailed
+from local_keys import wait_for_keys, write_keys
+from messages import Message, raises
+
+CODE = "HOST_PYTHON_LIBRARY_MISSING"
+
+
+@contextlib.contextmanager
+def without_redis_py():
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setitem(sys.modules, "redis", None)
+        yield
+
+
+def test_modules_fail_for_a_running_or_stopped_instance(instance):
+    for _state in ("running", "stopped"):
+        with without_redis_py():
+            with raises(ModuleFailed, CODE) as caught:
+                instance.host.run("observe", {"instance": instance.arguments()})
+            assert caught.value.result["needs_redis_py"]
+            with raises(ModuleFailed, CODE):
+                instance.configure()
+        instance.service.stop()
+
+
+def test_doctor_reports_only_the_missing_library(deployment):
+    with without_redis_py():
+        findings = diagnose(deployment).document["findings"]
+    assert [finding["id"] for finding in findings] == ["redis-py-missing"] * 3
+
+
+@pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
+def test_check_mode_needs_no_library_on_new_hosts(network, mode):
+    deployment = Deployment(network, 1 if mode == "standalone" else 3, redis_mode=mode)
+    for instance in deployment.instances:
+        instance.host.overrides |= {f"module_utils.redis.client.{name}": "/missing" for name in ("BINARY", "SENTINEL")}
+    with without_redis_py():
+        for server in [*deployment.instances, *deployment.sentinels]:
+            assert server.observe()["differs"]
+            result = server.configure(check=True)
+            assert result["changed"] and Message("REDIS_NOT_INSPECTED") not in result["notes"]
+        if mode == "cluster":
+            assert Message("REDIS_NOT_INSPECTED") not in deployment.configure_cluster(check=True)["notes"]
+
+
+def test_check_mode_plans_a_new_sentinel_of_running_instances(network):
+    deployment = Deployment(network, 3, redis_mode="sentinel")
+    for instance in deployment.instances:
+        instance.configure()
+    sentinel = deployment.sentinels[0]
+    sentinel.host.overrides["module_utils.redis.client.SENTINEL"] = "/missing"
+    steps = sentinel.configure(check=True)["steps"]
+    with without_redis_py():
+        result = sentinel.configure(check=True)
+    assert result["steps"] == steps and Message("REDIS_NOT_INSPECTED", "cache") in result["notes"]
+
+
+def test_start_guard_blocks_until_the_library_is_installed(deployment):
+    primary = deployment.instances[0]
+    write_keys(primary)
+    wait_for_keys(deployment.instances)
+    primary.service.kill()
+    no_library = mock.patch.object(local_start_guard, "LIBRARY_DIRECTORY", "/missing")
+    with no_library, raises(RuntimeError, "REDIS_START_BLOCKED", "python3-redis"):
+        local_start_guard.run_start_guard(primary, "ExecStartPre", {})
+    primary.service.start()
+    wait_for_keys(deployment.instances)

@@ -1,0 +1,14 @@
+# The servers must not be reported as down: redis1 is the primary, and two of three Sentinels are unknown.
+fires:
+  have:
+    redis1: {needs_redis_py: [redis, sentinel], redis: gone, sentinel: gone}
+    redis2: {needs_redis_py: [redis, sentinel], redis: gone, sentinel: gone}
+  findings:
+    - redis1 redis-py-missing
+    - redis2 redis-py-missing
+  finding:
+    evidence: [python3-redis]
+    fix: ansible -i inventories/staging redis1 --become -m ansible.builtin.apt -a name=python3-redis
+quiet:
+  have:
+    redis3: gone
