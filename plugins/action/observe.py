@@ -69,7 +69,8 @@ class ActionModule(ReportingAction):
     """Takes `requests`, a list of dictionaries with the module's options, and merges them.
 
     Each component has the form that the action of its own module takes. A request may also have `due`, which is
-    {component: the requirements for its function in DUE}. The result's `due` is {component: whether it needs changes}.
+    {component: the requirements for its function in CHANGE_PREDICATES}. The result's `due` is {component: whether it
+    needs changes}.
     """
 
     def execute(self, args, task_vars):

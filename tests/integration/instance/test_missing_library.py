@@ -23,6 +23,8 @@ def without_redis_py():
 
 
 def test_modules_fail_for_a_running_or_stopped_instance(instance):
+    # New settings, because this process has cached the temporary server's result for the current ones.
+    instance.variables["redis_config"] = {"hz": 17}
     for _state in ("running", "stopped"):
         with without_redis_py():
             with raises(ModuleFailed, CODE) as caught:
@@ -63,6 +65,16 @@ def test_check_mode_plans_a_new_sentinel_of_running_instances(network):
     with without_redis_py():
         result = sentinel.configure(check=True)
     assert result["steps"] == steps and Message("REDIS_NOT_INSPECTED", "cache") in result["notes"]
+
+
+def test_check_mode_on_a_new_cluster_node_notes_the_uninspected_nodes(network):
+    deployment = Deployment(network, 3, redis_mode="cluster")
+    deployment.instances[1].configure()
+    deployment.instances[0].host.overrides["module_utils.redis.client.BINARY"] = "/missing"
+    with without_redis_py():
+        assert deployment.configure_cluster(check=True)["notes"] == [Message("REDIS_NOT_INSPECTED")]
+        with raises(ModuleFailed, CODE):
+            deployment.configure_cluster()
 
 
 def test_start_guard_blocks_until_the_library_is_installed(deployment):
