@@ -78,7 +78,7 @@ def import_redis():
         try:
             import redis.connection
         except Exception as error:  # A damaged installation can raise anything, including OSError.
-            raise LibraryMissing(MISSING) from error
+            raise LibraryMissing(f"{MISSING} Import error: {error}.") from error
         finally:
             if not is_searched:
                 sys.path.remove(libraries.PACKAGED)

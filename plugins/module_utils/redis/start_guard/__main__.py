@@ -170,8 +170,10 @@ def main(operation, unit) -> int:
             try:
                 if not guard.check(request):
                     return 1
-            except LibraryMissing:
-                guard.report_block("Its data cannot be compared with the other members: install python3-redis.")
+            except LibraryMissing as error:
+                guard.report_block(
+                    f"The start guard cannot import redis-py ({error.__cause__}). Install python3-redis."
+                )
                 return 1
             with contextlib.suppress(OSError):
                 state.write(unit, "report", "\n".join(guard.messages))
