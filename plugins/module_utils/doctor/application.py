@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import roles as
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import resp as doctor_resp
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
@@ -46,6 +47,8 @@ def observe(want):
         result["database"] = doctor_postgres.observe(values["DATABASE_URL"])
     try:
         result.update(_probe_redis(values))
+    except LibraryMissing:
+        result["needs_redis_py"] = True
     except ValueError:
         # A port is not a number, or an IPv6 address is malformed.
         result["unreadable"] = True

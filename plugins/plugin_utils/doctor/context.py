@@ -77,9 +77,13 @@ class Case:
 
     def is_responding(self, host, part):
         """Whether a server responded to the probe on its own host. None if the host is outside the play."""
-        if host not in self.evidence:
+        if not self.is_inspected(host, part):
             return None
         return bool((self.get_observed(host, part) or {}).get("answers"))
+
+    def is_inspected(self, host, part):
+        """Whether the doctor tried to query a server. It does not outside --limit, or without redis-py."""
+        return host in self.evidence and part not in self.evidence[host].get("needs_redis_py", [])
 
     def format_playbook(self, name, *more, limit=""):
         """Return an ansible-playbook command for the controller."""

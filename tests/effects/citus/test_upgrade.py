@@ -1,6 +1,5 @@
 """An upgrade to the next Citus release under load. It needs hosts that have not been upgraded yet."""
 
-
 import apt_archive
 import chat_tables
 import citus_archive

@@ -30,6 +30,21 @@ def check(case):
         yield from _check_synchronization(case, host, machine)
     yield from _check_disks(case)
     yield from _check_clock_skew(case)
+    yield from _check_redis_py(case)
+
+
+def _check_redis_py(case):
+    names = {"redis": "Redis", "sentinel": "Sentinel"}
+    for host, state in case.evidence.items():
+        skipped = [names[part] for part in state.get("needs_redis_py", [])]
+        severity = "critical" if skipped else "warning"
+        if state.get("app", {}).get("needs_redis_py"):
+            skipped.append("the application's connections to Redis")
+        if skipped:
+            message = f"Cannot inspect {' and '.join(skipped)}, because python3-redis is not installed."
+            install = "--become -m ansible.builtin.apt -a name=python3-redis"
+            fix = f"ansible {case.want['inventory']} {quote_word(host)} {install}"
+            yield case.make_finding("redis-py-missing", host, message, {"package": "python3-redis"}, fix, severity)
 
 
 def _check_kernel(case, host, machine):

@@ -55,7 +55,7 @@ def find_primaries(case, deployment):
 
 
 def _check_deployment(case, name, deployment):
-    observed = [node["host"] for node in deployment["nodes"] if node["host"] in case.evidence]
+    observed = [node["host"] for node in deployment["nodes"] if case.is_inspected(node["host"], "redis")]
     info_by_host = collect_info(case, deployment)
     if not observed:
         return

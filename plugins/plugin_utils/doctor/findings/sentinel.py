@@ -15,7 +15,9 @@ MIN_SENTINELS = 3
 
 def check(case):
     for deployment in case.want["deployments"].values():
-        sentinels = {each["host"]: each for each in deployment["sentinels"] if each["host"] in case.evidence}
+        sentinels = {
+            each["host"]: each for each in deployment["sentinels"] if case.is_inspected(each["host"], "sentinel")
+        }
         if modes.of_deployment(deployment).has_sentinels and sentinels:
             yield from _check_deployment(case, monitor_name(deployment), deployment, sentinels)
     for host, want, state in case.iter_components("sentinel"):
