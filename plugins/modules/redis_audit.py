@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Tell who may do what on a Redis instance, and what was refused or called there."""
+"""Report the ACL users, denied requests and command statistics of a Redis instance."""
 
 import os
 
@@ -12,40 +12,40 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 
 DOCUMENTATION = r"""
 module: redis_audit
-short_description: Tell who may do what on a Redis instance
+short_description: Report the ACL users and their activity on a Redis instance
 description:
-  - Reads its users, who of them is connected, what it refused (C(ACL LOG)), which commands it was sent
-    (C(INFO commandstats)) and what held it up (C(LATENCY LATEST)). It changes nothing, and returns no password.
+  - Reads the users and their connections, denied requests (C(ACL LOG)), command statistics (C(INFO commandstats)) and
+    latency events (C(LATENCY LATEST)). Changes nothing and returns no passwords.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  addresses: {description: Where it listens; the first is used., type: list, elements: str, required: true}
-  port: {description: Its port., type: int, required: true}
+  addresses: {description: Bind addresses. The first one is used., type: list, elements: str, required: true}
+  port: {description: Port of the instance., type: int, required: true}
   password: {description: Password of the user C(default)., type: str, required: true}
   rules:
-    description: What an application needs of the cache, to tell which commands it would lose; empty tells nothing.
+    description: Proposed ACL rules for the application. If set, RV(loses) lists the commands that they would deny.
     type: str
     default: ''
 """
 EXAMPLES = r"""
-- name: Look at the users of an instance
+- name: Audit an instance
   cistern.core.redis_audit: {addresses: [127.0.0.1], port: 6379, password: "{{ redis_password }}"}
 """
 RETURN = r"""
 users:
-  description: "Each with C(name), whether it is C(on) and C(open) to everybody, its C(rules), and who is C(connected)."
+  description: "Each user's C(name), C(on) (enabled), C(open) (no password), C(rules) and C(connected) clients."
   type: list
   returned: success
 refused:
-  description: "What was refused: C(user), C(reason), C(what), C(count) and C(from)."
+  description: "Denied requests: C(user), C(reason), C(what) (the command, key or channel), C(count) and C(from)."
   type: list
   returned: success
 calls:
-  description: Commands and how often they were sent, without administration and what every client may send.
+  description: Call count by command, excluding administrative, connection and transaction commands.
   type: dict
   returned: success
-loses: {description: Commands that were sent and that O(rules) do not allow., type: dict, returned: success}
-latency: {description: "Events that held it up, and for how many milliseconds.", type: dict, returned: success}
+loses: {description: Call counts of the commands that O(rules) would deny., type: dict, returned: success}
+latency: {description: "Maximum latency by event, in milliseconds.", type: dict, returned: success}
 """
 
 SPEC = {
@@ -57,8 +57,8 @@ SPEC = {
 
 
 def users(client):
-    """Return the users, without their passwords."""
-    there = connected.by_user(client)
+    """Return [{name, on, open, rules, connected}] for all ACL users, without password hashes."""
+    connections = connected.by_user(client)
     found = []
     for entry in client.execute_command("ACL", "LIST"):
         _user, name, *words = entry.split()
@@ -66,12 +66,12 @@ def users(client):
             word for word in words if word[:1] != "#" and word not in ("on", "off", "nopass", "sanitize-payload")
         )
         state = {"on": "on" in words, "open": "on" in words and "nopass" in words}
-        found.append({"name": name, **state, "rules": rules, "connected": there.get(name, [])})
+        found.append({"name": name, **state, "rules": rules, "connected": connections.get(name, [])})
     return found
 
 
 def refused(client):
-    """Return what the server has refused since its start, as far as it remembers."""
+    """Return [{user, reason, what, count, from}] for the last 128 entries of ACL LOG."""
     found = []
     for entry in map(pairs, client.execute_command("ACL", "LOG", "128")):
         info = dict(word.partition("=")[::2] for word in entry["client-info"].split())
@@ -82,23 +82,27 @@ def refused(client):
 
 
 def calls(client):
-    """Return {command: calls} of all that was sent but administration: a server does not tell by whom."""
+    """Return {command: call count}, excluding administrative commands. Redis does not count calls per user."""
     found = {name[len("cmdstat_") :].lower(): each["calls"] for name, each in client.info("commandstats").items()}
-    # one that was refused each time was never called
-    return {name: count for name, count in found.items() if count and _whole(name) not in redis_commands.ADMINISTRATION}
+    # A command that was always denied has a count of 0.
+    return {
+        name: count
+        for name, count in found.items()
+        if count and _strip_subcommand(name) not in redis_commands.ADMINISTRATION
+    }
 
 
-def _whole(name):
+def _strip_subcommand(name):
     return name.partition("|")[0]
 
 
-def beyond(sent, may):
-    """Return what was sent and is not among these commands."""
-    return {name: count for name, count in sent.items() if not {name, _whole(name)} & may}
+def beyond(counts, allowed_commands):
+    """Return the entries of {command: call count} that are not in the set of allowed commands."""
+    return {name: count for name, count in counts.items() if not {name, _strip_subcommand(name)} & allowed_commands}
 
 
 def allowed(client, rules):
-    """Return the commands that a user with these rules may send; a later word counts for more (src/acl.c)."""
+    """Return the set of commands that ACL rules allow. Later rules override earlier ones (src/acl.c)."""
     found: set = set()
     for word in rules.split():
         if word[:1] not in "+-":
@@ -110,19 +114,19 @@ def allowed(client, rules):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep the server from what is made for it
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
         client = redis_server.connect(params["addresses"][:1], [params["port"]], [params["password"]])
-        sent, may = calls(client), allowed(client, params["rules"])
+        counts, allowed_commands = calls(client), allowed(client, params["rules"])
         latency = {event[0]: event[3] for event in client.execute_command("LATENCY", "LATEST")}
         module.exit_json(
             changed=False,
             users=users(client),
             refused=refused(client),
-            calls=beyond(sent, allowed(client, redis_commands.CLIENTS)),
-            loses=beyond(sent, may) if may else {},
+            calls=beyond(counts, allowed(client, redis_commands.CLIENTS)),
+            loses=beyond(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )
     except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:

@@ -1,23 +1,23 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action redis_audit_report, which runs on the controller and has no module."""
+"""Documentation of the redis_audit_report action plugin, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: redis_audit_report
-short_description: Report who may do what on the Redis instances of an inventory
+short_description: Report the ACL users and their activity on all Redis instances
 description:
-  - Runs on the controller. Puts together what M(cistern.core.redis_audit) has returned on each host.
+  - Runs on the controller. Combines the results of M(cistern.core.redis_audit) from all hosts.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  deployments: {description: Those of M(cistern.core.redis_check)., type: dict, required: true}
-  audited: {description: The register with the results., type: str, required: true}
+  deployments: {description: The deployments returned by M(cistern.core.redis_check)., type: dict, required: true}
+  audited: {description: Name of the registered variable that holds each host's result., type: str, required: true}
   json:
-    description: Path of a document with all of it on the controller, which also remembers who was seen; empty has none.
+    description: Path of an optional JSON report on the controller. It also keeps the clients seen in earlier runs.
     type: str
     default: ''
 """
 EXAMPLES = r"""
-- name: Report who may do what
+- name: Print the audit report
   cistern.core.redis_audit_report:
     deployments: "{{ __redis_check.deployments }}"
     audited: __redis_audited

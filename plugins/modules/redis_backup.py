@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Take a backup of a Redis deployment now, by the unit that its timer starts."""
+"""Back up a Redis deployment now by starting its backup unit."""
 
 import json
 import os
@@ -12,19 +12,19 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import CO
 
 DOCUMENTATION = r"""
 module: redis_backup
-short_description: Take a backup of a Redis deployment now, by the unit that its timer starts
+short_description: Back up a Redis deployment now
 description:
-  - Starts the unit and waits until it has ended. The instance of the deployment that has the turn takes the backup; the
-    others say why they do not.
+  - Starts the backup unit and waits for it to finish. Only the instance that is selected for backups takes one. The
+    others report why they skip it.
   - If O(confirm) names the deployment, the backup is accepted as good even if the data has shrunk sharply.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  unit: {description: The unit., type: str, required: true}
-  result: {description: Where the unit leaves what came of it., type: path, required: true}
+  unit: {description: The systemd unit that takes the backup., type: str, required: true}
+  result: {description: The file to which the unit writes its result., type: path, required: true}
   moment:
-    description: In seconds since the epoch, the same on each host. The shards of a cluster are one backup by it.
+    description: A Unix time that must be the same on all hosts. It groups the shards of a cluster into one backup.
     type: int
 """
 EXAMPLES = r"""
@@ -34,12 +34,12 @@ EXAMPLES = r"""
     result: /var/lib/cistern/redis-backup/redis/now.json
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done.", type: list, returned: always}
-took: {description: Whether this instance had the turn., type: bool, returned: where it was done}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+took: {description: Whether this instance took the backup., type: bool, returned: unless in check mode}
 snapshot:
-  description: The newest backup of the repository, with its C(id).
+  description: The newest backup in the repository, with its C(id).
   type: dict
-  returned: where it was done
+  returned: unless in check mode
 """
 
 SPEC = {
@@ -51,12 +51,13 @@ SPEC = {
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     unit, path = module.params["unit"], module.params["result"]
     if module.check_mode:
         module.exit_json(
-            changed=True, steps=[f"[BACKUP_CREATE] start {unit}: where the instance has the turn, a backup is taken"]
+            changed=True,
+            steps=[f"[BACKUP_CREATE] start {unit}, which takes a backup if this instance is selected for backups"],
         )
     before = _read(path)
     request = {"set": module.params["moment"], "confirm": [target.strip() for target in module.params["confirm"]]}
@@ -66,12 +67,14 @@ def main():
     except RuntimeError as error:
         found = _read(path)
         text = found["text"] if found != before and "text" in found else str(error)
-        problem = with_context("No backup", with_default("[BACKUP_FAILED]", text))
+        problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", text))
         module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
     found = _read(path)
     if found == before:
         module.fail_json(
-            msg=f"[BACKUP_JOB_NO_RESULT] No backup: {unit} ended and left no result; see journalctl -u {unit}", steps=[]
+            msg=f"[BACKUP_JOB_NO_RESULT] Backup failed: {unit} exited without writing a result. See journalctl -u "
+            f"{unit}",
+            steps=[],
         )
     if found.get("warning"):
         module.warn(found["warning"])

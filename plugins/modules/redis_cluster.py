@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Make a Redis Cluster what the inventory declares: its members, their replicas, who serves which slot."""
+"""Converge the members, replicas and slot assignment of a Redis Cluster."""
 
 import contextlib
 import os
@@ -27,23 +27,23 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape i
 
 DOCUMENTATION = r"""
 module: redis_cluster
-short_description: Make a Redis Cluster what the inventory declares
+short_description: Create, scale or rebalance a Redis Cluster
 description:
-  - Asks all nodes, decides by what they say together, and does the difference. Nodes are made known to one another,
-    slots that nobody serves get a primary, each primary gets its replicas, and slots move while clients work.
-  - Who is primary is the servers' business. A node that holds keys of its own, or is of another cluster, is refused.
+  - Queries all nodes and applies the differences from the inventory. Joins new nodes, assigns uncovered slots, attaches
+    replicas, and migrates slots without downtime.
+  - The servers decide which nodes are primaries. A node that has its own keys or belongs to another cluster is refused.
   - Copies function libraries to a primary before it receives slots. Moving more data than a node's C(maxmemory) allows,
     or reassigning the slots of a lost shard, requires O(confirm).
-  - A run that is killed is finished by the next one, slots that are half way included.
-  - Runs on one host, and reaches all nodes over the network. Used through the action of the same name, which runs it
-    again while slots move and prints how far they are.
+  - The next run completes an interrupted run, including partially migrated slots.
+  - Runs on one host and connects to all nodes over the network. The action plugin of the same name repeats the module
+    during a slot migration and prints the progress.
 author: Cistern (@cistern)
 version_added: 0.2.0
 extends_documentation_fragment:
   - cistern.core.confirm
 options:
   cluster:
-    description: The cluster as the check of the inventory returns it.
+    description: The cluster as returned by M(cistern.core.redis_check).
     type: dict
     required: true
     suboptions:
@@ -54,32 +54,32 @@ options:
         type: list
         elements: dict
         required: true
-      replicas: {description: Replicas of each primary., type: int, default: 1}
+      replicas: {description: Number of replicas per primary., type: int, default: 1}
       rebalance: {description: Whether new primaries get slots., type: bool, default: true}
       leaving:
-        description: Instances that are to be taken away, as C(nodes).
+        description: Instances to remove, in the same format as C(nodes).
         type: list
         elements: dict
         default: []
   password: {description: Password of the instances., type: str, required: true}
   balance:
-    description: Even out what the primaries hold by this, once all else is as declared. Nothing where it is empty.
+    description: The metric by which to rebalance the primaries after all other changes. Empty disables rebalancing.
     type: str
     choices: ['', slots, keys, memory]
     default: ''
-  stop: {description: End the run that moves slots instead; it ends with whole slots., type: bool, default: false}
-  poll: {description: Seconds after which a run that moves slots says how far it is., type: int, default: 10}
-  seconds: {description: How long slots may move., type: int, default: 86400}
-  total: {description: How many slots the runs before had to move in all., type: int, default: 0}
+  stop: {description: Only stop a running slot migration after its current slots., type: bool, default: false}
+  poll: {description: Seconds between progress reports of a slot migration., type: int, default: 10}
+  seconds: {description: Time limit for slot migration in seconds., type: int, default: 86400}
+  total: {description: Total number of slots to migrate. Set by the action plugin., type: int, default: 0}
 """
 EXAMPLES = r"""
-- name: Make the cluster what the inventory declares
+- name: Converge the cluster
   cistern.core.redis_cluster:
     cluster: "{{ __redis_check.deployments.feed }}"
     password: "{{ redis_password }}"
   run_once: true
 
-- name: Give each primary as much memory to hold
+- name: Rebalance the primaries by memory usage
   cistern.core.redis_cluster:
     cluster: "{{ __redis_check.deployments.feed }}"
     password: "{{ redis_password }}"
@@ -87,9 +87,9 @@ EXAMPLES = r"""
   run_once: true
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-notes: {description: What an operator has to know., type: list, returned: always}
-moving: {description: "How far the slots are, as C(message) and C(follow).", type: dict, returned: while slots move}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+notes: {description: Notices for the operator., type: list, returned: always}
+moving: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
 """
 
 SPEC = {
@@ -112,14 +112,14 @@ SPEC = {
     "total": {"type": "int", "default": 0},
     **safety.CONFIRM_OPTION,
 }
-# A step may meet what changed meanwhile, such as a failover: then it is planned anew.
+# A concurrent change, such as a failover, can make a step fail. The plan is then computed again.
 ROUNDS = 8
-# A run that moves slots has a file here while it does, and ends where somebody takes that away.
+# A slot migration keeps a marker file in this directory, and stops if the file is removed.
 RUNNING = Path("/run/cistern")
 
 
 class Course:
-    """The way of a cluster to what is declared, of which a run goes a part; `result` says what was done."""
+    """One module call, which converges the cluster or stops to report progress. Records its steps in `result`."""
 
     def __init__(self, module, result):
         self.options, self.check_mode, self.result = module.params, module.check_mode, result
@@ -146,43 +146,45 @@ class Course:
         return steps
 
     def take(self) -> None:
-        """Take steps until none is left, or until it is time to say how far the slots are."""
+        """Apply steps until none is left or it is time to report migration progress."""
         total = self.options["total"]
-        until = time.monotonic() + min(self.options["poll"], self.options["seconds"])
+        deadline = time.monotonic() + min(self.options["poll"], self.options["seconds"])
         if total and not self.running.exists():
-            self.leave()
+            self.close_open_slots()
             return
         if total and not self.options["seconds"]:
-            raise Failed("[CLUSTER_MIGRATION_TIMEOUT] the time for moving slots is over")
+            raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
         if not self.check_mode:
             self.running.touch()
-        has_shown = bool(total)
+        has_reported_moves = bool(total)
         for attempt in range(ROUNDS):
             have = self.nodes.observe()
             steps = self.steps(have)
-            shown = [describe(step, self.nodes.hosts) for step in steps if step["do"] != "move" or not has_shown]
-            # what is planned anew after an error has been told
-            self.result["steps"] += [text for text in shown if text not in self.result["steps"]]
-            if moving(steps) and not has_shown:
+            descriptions = [
+                describe(step, self.nodes.hosts) for step in steps if step["do"] != "move" or not has_reported_moves
+            ]
+            # Do not report a step twice when it is planned again after an error.
+            self.result["steps"] += [text for text in descriptions if text not in self.result["steps"]]
+            if moving(steps) and not has_reported_moves:
                 self.result["notes"] += big_keys.sentences(self.nodes, steps)
-                has_shown = True
+                has_reported_moves = True
             if not steps or self.check_mode:
                 break
             try:
-                whole = self.run(have, until).take(steps)
+                is_complete = self.run(have, deadline).take(steps)
             except (Failed, TimeoutError, *ERRORS) as error:
                 if attempt == ROUNDS - 1 or isinstance(error, (Failed, TimeoutError)):
                     raise
                 time.sleep(1)
                 continue
-            if not whole:
-                self.go_on(max(total, moving(steps)))
+            if not is_complete:
+                self.report_progress(max(total, moving(steps)))
                 return
             gate.wait(self.nodes, self.want["replicas"], [each["endpoint"] for each in self.want["leaving"]])
         else:
             raise Failed(
-                "[CLUSTER_NOT_CONVERGING] after all steps something is left each time: does another run change the "
-                "same cluster?"
+                "[CLUSTER_NOT_CONVERGING] changes are still pending after repeated attempts; check whether another "
+                "run is changing the same cluster"
             )
         if not self.check_mode:
             self.running.unlink(missing_ok=True)
@@ -191,36 +193,37 @@ class Course:
 
     def run(self, have: Have, until) -> Run:
         ids = {endpoint: view["id"] for endpoint, view in answering(have).items()}
-        # an evening out that is interrupted is nothing that has to be finished
+        # An interrupted rebalance does not have to be resumed.
         return Run(self.nodes, self.members, ids, until, self.result["notes"], marks=not self.options["balance"])
 
-    def go_on(self, total):
-        """Let the action run the module again."""
+    def report_progress(self, total):
+        """Report progress, which makes the action plugin call the module again."""
         left = moving(self.steps(self.nodes.observe()))
         message = f"[CLUSTER_MIGRATION_PROGRESS] {max(0, total - left)} of {total} slots have moved"
         self.result["moving"] = {"message": message, "follow": {"total": total}, "notes": self.result["notes"]}
 
-    def leave(self):
-        """End where somebody took the file away, with no slot marked for a later run but one that is half way."""
+    def close_open_slots(self):
+        """Stop after the marker file was removed. Close all open slots except the partially migrated ones."""
         have = self.nodes.observe()
         views = answering(have)
-        half_way = {
+        partial = {
             mark["slot"]
             for view in views.values()
             for mark in view["open"]
             if mark["state"] == "importing" and view["held"].get(mark["slot"])
         }
         for endpoint, view in views.items():
-            slots = redis_slots.ranges({mark["slot"] for mark in view["open"]} - half_way)
+            slots = redis_slots.ranges({mark["slot"] for mark in view["open"]} - partial)
             self.run(have, 0).close({"do": "close", "at": endpoint, "slots": slots})
         self.result["notes"].append(
-            "[CLUSTER_MIGRATION_STOPPED] ended by redis_rebalance_stop; slots that have moved stay where they are"
+            "[CLUSTER_MIGRATION_STOPPED] stopped by redis_rebalance_stop; slots that were already migrated stay on "
+            "their new nodes"
         )
 
     def stop(self) -> None:
-        """Tell the run that moves slots to end."""
+        """Ask a running slot migration to stop."""
         if self.running.exists():
-            self.result["steps"].append(f"[CLUSTER_STOP_MIGRATION] end the run that moves slots of {self.want['name']}")
+            self.result["steps"].append(f"[CLUSTER_STOP_MIGRATION] stop the slot migration of {self.want['name']}")
             if not self.check_mode:
                 self.running.unlink()
 
@@ -231,23 +234,23 @@ def moving(steps) -> int:
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     result: dict = {"steps": [], "notes": []}
     try:
-        course = Course(module, result)
+        convergence = Course(module, result)
         if module.params["stop"]:
-            course.stop()
+            convergence.stop()
         else:
             # The module of a killed run may still be moving slots.
-            with contextlib.nullcontext() if module.check_mode else lock.alone(course.running.name):
-                course.take()
+            with contextlib.nullcontext() if module.check_mode else lock.alone(convergence.running.name):
+                convergence.take()
     except Refused as error:
-        nothing = "" if result["steps"] else "\nThe cluster topology was not changed."
-        module.fail_json(msg=f"{error}{nothing}", changed=bool(result["steps"]), **result)
+        suffix = "" if result["steps"] else "\nThe cluster topology was not changed."
+        module.fail_json(msg=f"{error}{suffix}", changed=bool(result["steps"]), **result)
     except (Failed, TimeoutError, *ERRORS) as error:
         message = with_context(module.params["cluster"]["name"], with_default("[CLUSTER_COMMAND_FAILED]", error))
-        module.fail_json(msg=f"{message}. The next run goes on from there.", changed=True, **result)
+        module.fail_json(msg=f"{message}. Rerun to resume.", changed=True, **result)
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Converge one Redis instance: its files, its unit, the values it runs with."""
+"""Converge the files, systemd unit and runtime settings of one Redis instance."""
 
 import os
 import typing
@@ -28,18 +28,17 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard imp
 
 DOCUMENTATION = r"""
 module: redis_config
-short_description: Converge one Redis instance, live where the server allows it
+short_description: Configure one Redis instance, without a restart where possible
 description:
-  - Compares what the inventory wants with the files on the host and with the values the server runs with. Values are
-    compared as the server takes them, so V(256mb) equals V(268435456) and a file rewritten by C(CONFIG REWRITE) is no
-    difference.
-  - A difference that the server can take while running is set with C(CONFIG SET), in one atomic call from Redis 7.0 on.
-    A restart happens only for what it cannot, and names those directives.
-  - The new redis.conf is read by the installed server before it replaces the old one.
-  - AOF is switched while the server runs, never by a restart, so that no key is lost.
+  - Compares the desired configuration with the files on the host and with the running server. Values are compared after
+    the server has parsed them, so V(256mb) equals V(268435456) and C(CONFIG REWRITE) does not count as a change.
+  - Applies changes with C(CONFIG SET), atomically on Redis 7.0 and later. Restarts only for directives that cannot be
+    changed at runtime, and reports those directives.
+  - The installed server validates the new redis.conf before it replaces the old one.
+  - Enables or disables AOF at runtime, never by a restart, so that no key is lost.
   - A setting that would evict keys, block writes or reduce durability requires O(confirm). A copy of the data is kept.
   - A restart requires a successful save. A configuration with which the server does not start is rolled back.
-  - Used through the action of the same name, which renders the files.
+  - Used through the action plugin of the same name, which renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -54,21 +53,21 @@ options:
   unit: {description: The systemd unit of the instance., type: str, required: true}
   conf: {description: The file redis.conf.}
   files:
-    description: Other files and folders of the instance and its machine; without C(content) it is a folder.
+    description: Other files and directories to manage. An entry without C(content) is a directory.
   kernel: {description: Kernel settings and their values., type: dict, default: {}}
   password: {description: Password of the default user.}
   former_users:
-    description: Names of users that go; C(*) stands for all that are not among O(users).
+    description: Names of users to remove. C(*) removes all users that are not in O(users).
     type: list
     elements: str
     default: []
   immutable:
-    description: For each series of the server, such as C(7.0), the directives that it takes only at its start.
+    description: For each Redis release series, such as C(7.0), the directives that require a restart.
     type: dict
     required: true
-  aliases: {description: Other names of directives., type: dict, default: {}}
+  aliases: {description: Maps each alias to its directive., type: dict, default: {}}
   since:
-    description: The first series that knows a directive; lines that the installed server is too old for are left out.
+    description: The first release series that supports each directive. Unsupported directives are omitted.
     type: dict
     default: {}
   baseline:
@@ -83,45 +82,45 @@ options:
     default: []
   phase:
     description:
-      - V(change) does everything but a restart, and tells in C(pending) what waits for one.
-      - V(join) waits until a replica has the data of its primary.
-      - V(prove) opens the connections that its deployment lives on anew, and fails with what refuses one.
-      - V(restart) restarts if something waits for it, so that a play can let one instance go after the other. It waits
-        until the deployment is in line, before and after; a primary under Sentinel hands its part over first.
+      - V(change) applies everything except a restart, and returns the changes that require one in RV(pending).
+      - V(join) waits until a replica has synchronized with its primary.
+      - V(prove) tests new connections to the other members, and fails if one is refused.
+      - V(restart) restarts the instance if necessary, as part of a rolling restart. Before and after, it waits until
+        all replicas are in sync. A primary monitored by Sentinel is switched over first.
     type: str
     choices: [change, join, restart, prove]
     default: change
-  force_restart: {description: Whether to restart even if nothing waits for it., type: bool, default: false}
+  force_restart: {description: Whether to restart even if no change requires it., type: bool, default: false}
   deployment:
     description:
-      - The deployment of a replicated instance, its C(name), C(mode), C(nodes) and C(sentinels), its C(initial) primary
-        and C(me), the endpoint of this instance; empty for one of its own. Who is primary is asked of the servers.
+      - The C(name), C(mode), C(nodes), C(sentinels) and C(initial) primary of the deployment, and C(me), the endpoint
+        of this instance. Empty for a standalone instance. The current primary is queried from the servers.
     type: dict
     default: {}
   certificate:
     description:
-      - Of a server that speaks TLS the paths C(ca), C(certificate) and C(key), the CAs as C(ca_content) and
-        C(authority), and the C(names) in it. A new one is C(certificate_content), for the key beside the present one.
+      - With TLS, the paths C(ca), C(certificate) and C(key), the CAs (C(ca_content) and C(authority)), and the required
+        C(names). C(certificate_content) is a new certificate for the key that is staged next to the current one.
     type: dict
     default: {}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
-  default_user: {description: Whether anybody may log in as C(default)., type: bool, default: true}
-  playing: {description: "Hosts that this run goes through, in phase V(prove).", type: list, elements: str, default: []}
+  default_user: {description: Whether the user C(default) is enabled., type: bool, default: true}
+  playing: {description: "Hosts in the current run, for phase V(prove).", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
-- name: Write the configuration and make the server run with it
+- name: Apply the configuration
   cistern.core.redis_config: {unit: redis-server.service}  # the rest comes from the role's vars/main/
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-pending: {description: What waits for a restart., type: list, returned: always}
-notes: {description: "What differs and is not ours, such as the kernel of a container.", type: list, returned: always}
-version: {description: The version that runs., type: str, returned: always}
-role: {description: "The part of the instance, C(primary) or C(replica).", type: str, returned: when it is replicated}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+pending: {description: Changes that require a restart., type: list, returned: always}
+notes: {description: "Notices, for example about kernel settings in a container.", type: list, returned: always}
+version: {description: The running Redis version., type: str, returned: always}
+role: {description: "The role of the instance, C(primary) or C(replica).", type: str, returned: when it is replicated}
 health:
-  description: "What is not whole of the C(instance) and, as it sees it, of its C(deployment): lists of sentences."
+  description: "Lists of health problems of the C(instance) and of its C(deployment), as seen from this host."
   type: dict
-  returned: in phases join and prove, and in each phase of an instance of its own
+  returned: in phases join and prove, and in every phase for a standalone instance
 """
 
 SPEC = {
@@ -144,11 +143,11 @@ def keep_data(module, have, link):
 
 
 def take(module, want: Want):
-    """Take the steps of the phase, look again, and fail if one is left."""
+    """Apply the steps of the phase, then plan again and fail if any remain."""
     link = redis_server.Link()
     have, steps = planned(want, link)
     if want["restart"]:
-        # in check mode the first phase has reported the file, and has not written it
+        # In check mode, the change phase has already reported the file without writing it.
         steps = restarts(steps, want, with_file=not module.check_mode)
     actions = [step for step in steps if step["do"] != "report"]
     result: dict = {
@@ -168,13 +167,13 @@ def take(module, want: Want):
             "default_returns": want["default_user"] and not have["default_on"],
         }
         have, steps = planned(typing.cast("Want", {**want, **done}), link)
-        # a forced restart takes the file as it is
+        # A forced restart uses redis.conf as it is, so differences may remain.
         settled(
             module, [step for step in steps if step["do"] != "report" and not want["force_restart"]], describe, result
         )
     result["pending"] = [describe(step) for step in steps if step["do"] == "report"]
     if link.client and not want["deployment"] and not module.check_mode:
-        # nobody else takes part, so that there is nothing to wait for: no exchange of its own proves it
+        # A standalone instance has no peers to wait for. Verify it now to save a module call.
         try:
             redis_prove.prove(redis_prove.of_instance(want, have, []))
         except Refused as error:
@@ -184,7 +183,7 @@ def take(module, want: Want):
 
 
 def join(module, want: Want):
-    """Wait until a replica has the data of its primary; to prove it, open every connection of the deployment too."""
+    """Wait until a replica has synchronized. In phase `prove`, also test new connections to the other members."""
     link = redis_server.Link()
     have = observe(want, link)
     if link.client and not module.check_mode:
@@ -196,7 +195,7 @@ def join(module, want: Want):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if module.params["template_errors"]:
         module.fail_json(msg="\n".join(module.params["template_errors"]))
@@ -207,14 +206,14 @@ def main():
         take(module, want)
     except Unusable as error:
         module.fail_json(
-            msg=f"[REDIS_CONFIG_REJECTED] The installed Redis refuses the new {want['conf']['path']}, so nothing "
-            f"was replaced: {error}"
+            msg=f"[REDIS_CONFIG_REJECTED] The installed Redis rejects the new {want['conf']['path']}, so the file was "
+            f"not replaced: {error}"
         )
     except redis_server.WrongPassword as error:
         module.fail_json(
-            msg=f"[REDIS_PASSWORD_REJECTED] The server of {want['unit']} refuses the password of the inventory "
-            f"and that of its file ({error}). "
-            "Write the password it has into redis_password, run, and change it from there."
+            msg=f"[REDIS_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the one in "
+            f"redis.conf ({error}). Set redis_password to the server's current password and rerun, then change "
+            "the password."
         )
     except FAILURES as error:
         module.fail_json(msg=with_default("[REDIS_CONFIGURATION_FAILED]", error))

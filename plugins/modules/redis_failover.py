@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Make another instance of a deployment primary, without losing a write."""
+"""Switch a deployment over to another primary without losing writes."""
 
 import os
 import signal
@@ -27,15 +27,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
 
 DOCUMENTATION = r"""
 module: redis_failover
-short_description: Make another instance of a deployment primary, without losing a write
+short_description: Switch a Redis deployment over to another primary without losing writes
 description:
-  - Pauses writes at the primary, waits until every candidate has all of them, lets Sentinel fail over or, without
-    Sentinel, changes the parts itself, makes the old primary a replica, and lets writes go on.
-  - In a cluster, O(to) takes over from its own primary, by the servers' own coordinated failover.
+  - Pauses writes on the primary, waits until every candidate has caught up, promotes a replica (through Sentinel, if
+    present), makes the old primary a replica, and resumes writes.
+  - In a cluster, O(to) replaces its own primary with C(CLUSTER FAILOVER).
     If that primary does not respond, O(confirm) must name it, because its last writes are lost.
-  - Nothing is touched unless every instance is in line. Where a step fails, what was changed is put back.
-  - A run that was interrupted is finished by the next one.
-  - Runs on one host, and reaches all instances and Sentinels over the network.
+  - Changes nothing unless all replicas are in sync. If a step fails, the changes are rolled back.
+  - The next run completes an interrupted run.
+  - Runs on one host and connects to all instances and Sentinels over the network.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -49,11 +49,11 @@ options:
       name: {description: Its name., type: str, required: true}
       monitor: {description: The name under which Sentinels monitor it. Defaults to its name., type: str}
       mode:
-        description: Who changes the parts.
+        description: The deployment mode.
         type: str
         choices: [replication, sentinel, cluster]
         required: true
-      initial: {description: Where the first primary is reached., type: str}
+      initial: {description: Endpoint of the initial primary., type: str}
       nodes:
         description: Its instances, each with C(host), C(address) and C(port).
         type: list
@@ -64,7 +64,7 @@ options:
         type: list
         elements: dict
         default: []
-  to: {description: The inventory host that becomes primary; the best where it is empty., type: str, default: ''}
+  to: {description: The inventory host to promote. Empty selects the best replica., type: str, default: ''}
   password: {description: Password of the instances., type: str, required: true}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
 """
@@ -78,9 +78,9 @@ EXAMPLES = r"""
   run_once: true
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 primary: {description: The inventory host that is primary at the end., type: str, returned: always}
-notes: {description: What an operator has to know., type: list, returned: for a cluster}
+notes: {description: Notices for the operator., type: list, returned: for a cluster}
 """
 
 SPEC = {
@@ -104,8 +104,8 @@ SPEC = {
 
 
 def stopped(number, _frame):
-    """A run that is told to end puts back what it changed."""
-    raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was ended by {signal.Signals(number).name}")
+    """Turn a signal into an exception, so that the changes are rolled back."""
+    raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
 def run(module):
@@ -115,26 +115,26 @@ def run(module):
     to = module.params["to"]
     if to and to not in endpoints:
         raise Refused(
-            f"[SWITCHOVER_UNKNOWN_TARGET] {to} is no instance of {deployment['name']}; these are: "
+            f"[SWITCHOVER_UNKNOWN_TARGET] {to} is not an instance of {deployment['name']}; choose one of: "
             f"{', '.join(endpoints)}"
         )
     servers = Servers(deployment, [module.params["password"]], module.params["sentinel_password"])
-    have, steps = servers.ready(endpoints.get(to))
-    sentences = [describe(step, hosts) for step in steps]
+    have, steps = servers.wait_for_plan(endpoints.get(to))
+    messages = [describe(step, hosts) for step in steps]
     primary = have["primary"] or ""
     if steps and not module.check_mode:
-        sentences = []
+        messages = []
         try:
-            primary = take(servers, steps, have, sentences.append)
-            left = plan({"deployment": deployment, "target": endpoints.get(to, primary)}, servers.observe())
+            primary = take(servers, steps, have, messages.append)
+            remaining = plan({"deployment": deployment, "target": endpoints.get(to, primary)}, servers.observe())
         except (Failed, Refused) as error:
-            module.fail_json(msg=sentence(error), steps=sentences)
-        settled(module, left, lambda step: describe(step, hosts), {"steps": sentences})
-    module.exit_json(changed=bool(steps), steps=sentences, primary=hosts[primary])
+            module.fail_json(msg=sentence(error), steps=messages)
+        settled(module, remaining, lambda step: describe(step, hosts), {"steps": messages})
+    module.exit_json(changed=bool(steps), steps=messages, primary=hosts[primary])
 
 
 def run_shard(module):
-    """Let a replica take over from its primary; the other shards have no part in it."""
+    """Promote a cluster replica. Other shards are not affected."""
     nodes = Nodes(module.params["deployment"]["nodes"], [module.params["password"]])
     to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)
@@ -167,7 +167,7 @@ def sentence(error):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
         signal.signal(number, stopped)
@@ -176,7 +176,7 @@ def main():
     except LosesData as error:
         module.fail_json(msg=str(error), steps=[])
     except (Refused, Failed) as error:
-        module.fail_json(msg=sentence(with_context("No switchover, and nothing was changed", error)), steps=[])
+        module.fail_json(msg=sentence(with_context("Cannot switch over (nothing was changed)", error)), steps=[])
     except (TimeoutError, *ERRORS) as error:
         module.fail_json(msg=sentence(error), steps=[])
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Change the passwords of a Redis instance while clients still have the old ones."""
+"""Rotate the passwords of a Redis instance while clients still use the old ones."""
 
 import os
 import time
@@ -17,27 +17,26 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 
 DOCUMENTATION = r"""
 module: redis_password
-short_description: Change the passwords of a Redis instance while clients still have the old ones
+short_description: Rotate the passwords of a Redis instance without disconnecting clients
 description:
-  - V(accept) lets each user in by the password that the inventory has beside the one that it had. V(use) has the
-    instance use the new one towards its primary, which has to accept it by then. All of it lasts over a restart.
-    M(cistern.core.redis_config) ends it, which leaves the new ones.
-  - V(wait) waits for clients that have an old one. By which of two somebody came no server can say, so it takes the
-    whole time, unless every application was restarted with the new one; then until nobody is left who came before.
+  - V(accept) adds each user's new password and keeps the old one. V(use) sets the new replication password, which the
+    primary must already accept. Both survive a restart. M(cistern.core.redis_config) then removes the old passwords.
+  - V(wait) gives clients time to switch. Redis does not record which password a client used, so this takes the full
+    O(seconds). With O(restarted), it ends once all connections that predate the new passwords have closed.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.redis_connection.users
 options:
-  conf: {description: "Path of its redis.conf, which has the old password.", type: path, required: true}
-  addresses: {description: Where it listens; the first is used., type: list, elements: str, required: true}
-  port: {description: Its port., type: int, required: true}
-  password: {description: The new password of the toolkit., type: str, required: true}
-  link_password: {description: "The new one towards a primary, that of O(password) unless it is written.", type: str}
+  conf: {description: "Path of redis.conf, which contains the old password.", type: path, required: true}
+  addresses: {description: Bind addresses. The first one is used., type: list, elements: str, required: true}
+  port: {description: Port of the instance., type: int, required: true}
+  password: {description: The new value of C(redis_password)., type: str, required: true}
+  link_password: {description: "The new replication password. Defaults to O(password).", type: str}
   default_user: {description: Whether C(default) may log in., type: bool, default: true}
-  phase: {description: What is done., type: str, choices: [accept, use, wait], default: accept}
-  known: {description: "For how many seconds clients have known the new ones, in V(wait).", type: float, default: 0}
-  seconds: {description: For how long to wait., type: int, default: 300}
+  phase: {description: The rotation phase to run., type: str, choices: [accept, use, wait], default: accept}
+  known: {description: "Seconds since clients received the new passwords, for V(wait).", type: float, default: 0}
+  seconds: {description: Grace period in seconds., type: int, default: 300}
   restarted: {description: "Whether every application was restarted, in V(wait).", type: bool, default: false}
 """
 EXAMPLES = r"""
@@ -49,10 +48,10 @@ EXAMPLES = r"""
     password: "{{ redis_password }}"
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-former: {description: Users who are let in by a password that the inventory lacks., type: list, returned: always}
-phases: {description: Later phases that have something to do., type: list, returned: with phase accept}
-left: {description: Clients that came before the new ones were known., type: list, returned: with phase wait}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+former: {description: Users that accept a password which is not in the inventory., type: list, returned: always}
+phases: {description: Later phases that have pending steps., type: list, returned: with phase accept}
+left: {description: Clients whose connections predate the new passwords., type: list, returned: with phase wait}
 """
 
 SPEC = {
@@ -80,13 +79,13 @@ STEP_HAZARDS = {
         safety.Effect.REDUCES_DURABILITY, safeguard="All members accept the new password in an earlier phase."
     ),
 }
-# CLIENT LIST, flags: who looks on is no application.
+# The CLIENT LIST flag of a client in MONITOR mode, which is not an application.
 MONITOR = "O"
 FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
 
 
 def connect(params, text):
-    """Return a client of the instance, whichever of the passwords it takes; `text` is its redis.conf."""
+    """Connect with the old or the new password. `text` is the content of redis.conf."""
     ports = [int(redis_conf.value(text, name, 0)) for name in ("port", "tls-port")]
     passwords = [redis_conf.value(text, "requirepass", ""), redis_conf.value(text, "masterauth", "")]
     return redis_server.connect(
@@ -95,35 +94,35 @@ def connect(params, text):
 
 
 def wanted(params):
-    """Return the users whose passwords the inventory has; programs of the machine make their own."""
+    """Return the users whose passwords come from the inventory. Local services have generated passwords."""
     default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.digest(params["password"])]}
     users = redis_users.of_version(params["users"], redis_server.installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
 
 def accepted(client):
-    """Return {name: digests} of the users that the server has."""
-    there = redis_users.of_server(client)
-    return {name: {word[1:] for word in text.split() if word[:1] == "#"} for name, text in there.items()}
+    """Return {user name: set of password hashes} from the server."""
+    users = redis_users.of_server(client)
+    return {name: {word[1:] for word in text.split() if word[:1] == "#"} for name, text in users.items()}
 
 
 def former(client, params):
-    """Return the names of users who are let in by a password that the inventory lacks."""
-    there = accepted(client)
-    return [user["name"] for user in wanted(params) if there.get(user["name"], set()) - {*user["digests"]}]
+    """Return the names of users that accept a password which is not in the inventory."""
+    hashes = accepted(client)
+    return [user["name"] for user in wanted(params) if hashes.get(user["name"], set()) - {*user["digests"]}]
 
 
 def plan(client, params):
     """Return the remaining steps of the phase, each with its Redis command."""
     if params["phase"] == "use":
         link_password = params["link_password"] or params["password"]
-        there = pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
+        current = pairs(client.execute_command("CONFIG", "GET", "masterauth"))["masterauth"]
         command = ["CONFIG", "SET", "masterauth", link_password]
-        return [{"do": "set masterauth", "command": command}] if there != link_password else []
-    there, steps = accepted(client), []
+        return [{"do": "set masterauth", "command": command}] if current != link_password else []
+    current, steps = accepted(client), []
     for user in wanted(params):
-        name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in there.get(user["name"], ())]
-        if name not in there:
+        name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in current.get(user["name"], ())]
+        if name not in current:
             command = ["ACL", "SETUSER", name, *redis_users.rules(user)]
             steps.append({"do": "create user", "name": name, "command": command})
         elif new:
@@ -143,12 +142,12 @@ def take(client, steps):
     client.execute_command("CONFIG", "REWRITE")
 
 
-def old(client, names, known):
-    """Return the clients of these users that have been there for longer than so many seconds."""
+def old(client, names, min_age_seconds):
+    """Return the clients of these users that have been connected for longer than the given number of seconds."""
     return [
         f"{each['addr']} {each['name']}".strip()
         for each in connected.clients(client)
-        if each["user"] in names and MONITOR not in each["flags"] and int(each["age"]) > known
+        if each["user"] in names and MONITOR not in each["flags"] and int(each["age"]) > min_age_seconds
     ]
 
 
@@ -156,9 +155,9 @@ def change(module, client):
     is_on = "on" in redis_users.of_server(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
-            "[ACL_DEFAULT_USER_MISMATCH] redis_default_user is another one than the server has, where it is "
-            f"{'on' if is_on else 'off'}; write the "
-            "former passwords once more, run playbooks/redis.yml, and change them then"
+            f"[ACL_DEFAULT_USER_MISMATCH] The default user is {'on' if is_on else 'off'} on the server, which differs "
+            "from redis_default_user. Set the previous passwords again, apply redis_default_user with "
+            "playbooks/redis.yml, then rotate the passwords"
         )
     steps = plan(client, module.params)
     safety.guard(steps, STEP_HAZARDS, module.params, None)
@@ -169,23 +168,23 @@ def change(module, client):
 
 
 def wait(module, client):
-    began, left, known = time.monotonic(), [], module.params["known"]
+    began, old_clients, known = time.monotonic(), [], module.params["known"]
     names = [name for name in former(client, module.params) if not name.startswith(redis_users.PREFIX)]
     while not module.check_mode:
-        passed = time.monotonic() - began
-        left = old(client, names, known + passed)
-        if passed > module.params["seconds"] or (module.params["restarted"] and not left):
+        elapsed = time.monotonic() - began
+        old_clients = old(client, names, known + elapsed)
+        if elapsed > module.params["seconds"] or (module.params["restarted"] and not old_clients):
             break
         time.sleep(1)
-    module.exit_json(changed=False, steps=[], former=names, left=left)
+    module.exit_json(changed=False, steps=[], former=names, left=old_clients)
 
 
 def main():
-    os.umask(0o022)  # the session's may keep the server from what is made for it
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     found = files.observe([module.params["conf"]])[module.params["conf"]]
     if not found or redis_conf.MARK not in found["text"]:
-        # one that is still to be made gets the new passwords alone
+        # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], former=[], phases=[], left=[])
     try:
         client = connect(module.params, found["text"])

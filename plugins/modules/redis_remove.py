@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Take a server off this machine: an instance that leaves its deployment, or a Sentinel that nobody needs any more."""
+"""Remove a Redis instance or a Sentinel from this host."""
 
 import functools
 import os
@@ -18,14 +18,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan im
 
 DOCUMENTATION = r"""
 module: redis_remove
-short_description: Take an instance or a Sentinel off this machine
+short_description: Remove a Redis instance or a Sentinel from this host
 description:
-  - Stops and disables the unit, sets its configuration aside as C(.removed) and deletes the files of the unit.
-  - The data stays, unless O(data=true). Packages and kernel settings stay.
-  - Refuses to stop an instance that is primary, or serves slots, while others of its deployment stay.
+  - Stops and disables the unit, renames its configuration file to C(*.removed) and deletes the unit's other files.
+  - Keeps the data unless O(data=true). Packages and kernel settings are always kept.
+  - Refuses to stop a primary or a node that serves slots, unless the whole deployment is removed.
   - Removing the only or newest copy of a remaining deployment's data requires O(confirm), and always keeps the files.
-  - What a node has of a cluster that goes on is set aside as C(.removed), its data included, so that it can come back
-    as a new one.
+  - If the rest of a cluster remains, the node's nodes.conf and data files are renamed to C(*.removed), so that the host
+    can rejoin as a new node.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -34,7 +34,7 @@ options:
   host: {description: "The inventory host, which O(confirm) must name.", type: str, default: ''}
   unit: {description: The systemd unit., type: str, required: true}
   conf: {description: Its configuration file., type: path, required: true}
-  files: {description: Other files that were made for it., type: list, elements: path, default: []}
+  files: {description: Other files to delete., type: list, elements: path, default: []}
   data: {description: Whether the data is deleted., type: bool, default: false}
   monitors:
     description: The monitors that may be lost with a Sentinel. Any other monitor prevents its removal.
@@ -42,9 +42,9 @@ options:
     elements: str
     default: []
   validate_only: {description: Only check whether the removal would be refused., type: bool, default: false}
-  data_dir: {description: Folder of the data., type: path, default: ''}
+  data_dir: {description: The data directory., type: path, default: ''}
   deployment:
-    description: The deployment as it will be without the instance, and C(me), its endpoint. Empty where all of it goes.
+    description: The deployment without this instance, and C(me), its endpoint. Empty if all members are removed.
     type: dict
     default: {}
   password: {description: Password of the instances., type: str, default: ''}
@@ -57,8 +57,8 @@ EXAMPLES = r"""
     conf: /etc/redis/redis.conf
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-notes: {description: What was left., type: list, returned: always}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+notes: {description: Where the kept data files are., type: list, returned: always}
 """
 
 SPEC = {
@@ -78,13 +78,13 @@ SPEC = {
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want: Want = module.params
     try:
         have = observe(want)
         if module.check_mode:
-            # a run would have moved them before
+            # A real run would have migrated the slots by now.
             have["serves"] = []
         steps = plan(want, have)
         safety.guard(steps, STEP_HAZARDS, want, have)
@@ -92,12 +92,12 @@ def main():
             module.exit_json(changed=False, steps=[], notes=[])
         if steps and not module.check_mode:
             let_stop(want)
-        alone: Want = {**want, "deployment": {}}
+        local_only: Want = {**want, "deployment": {}}
         converge(
             module,
             steps,
             each(functools.partial(apply, want), describe),
-            lambda: plan(alone, observe(alone)),
+            lambda: plan(local_only, observe(local_only)),
             describe,
             {"steps": []},
         )

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Restore a backup into a deployment of Redis that runs."""
+"""Restore a backup into a running Redis deployment."""
 
 import os
 import signal
@@ -28,13 +28,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.obse
 
 DOCUMENTATION = r"""
 module: redis_restore
-short_description: Restore a backup into a deployment of Redis that runs
+short_description: Restore a backup into a running Redis deployment
 description:
-  - The backup is fetched and proven before anything is touched. Then writes are refused, Sentinels are kept from
-    failing over, the present data is saved into the repository, and the primary takes the backup from a server that
-    has loaded it; its replicas follow.
-  - Runs on each host of the deployment; the one whose instance is primary acts.
-  - A run that was interrupted is finished by the next one.
+  - Fetches and verifies the backup before any change. Then blocks writes, suspends Sentinel failover, and backs up the
+    current data. The primary replicates from a temporary server that has loaded the backup, and its replicas follow.
+  - Runs on every host of the deployment, but only the primary's host performs the restore.
+  - The next run completes an interrupted run.
   - A backup that follows a sharp drop in the amount of data is refused unless O(confirm) names the deployment.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
@@ -42,14 +41,14 @@ version_added: 0.1.0
 options:
   deployment:
     description:
-      - The deployment, as M(cistern.core.redis_check) returns it, and C(me), where this host's instance is reached.
+      - The deployment, as M(cistern.core.redis_check) returns it, and C(me), the endpoint of this instance.
     type: dict
     required: true
-  unit: {description: "Units of the backups of the instance, without what they do.", type: str, required: true}
-  state: {description: The folder of the state of the backups., type: path, required: true}
+  unit: {description: "Name of the instance's backup units, without the operation.", type: str, required: true}
+  state: {description: The state directory of the backup units., type: path, required: true}
   backup:
     description:
-      - V(latest), the beginning of an id, or a time; the newest one up to that is meant. Empty lists what there is.
+      - V(latest), an ID prefix, or a time, which selects the newest backup up to that time. Empty lists the backups.
     type: str
     default: ''
   listings:
@@ -58,11 +57,11 @@ options:
       - The backup is then selected from all of them. See RV(transfer).
     type: dict
   source:
-    description: The repository of another deployment, as the programs of backups have it.
+    description: The repository of another deployment, in the format of the backup job configuration.
     type: dict
-  series: {description: Whose backups are meant in O(source)., type: str, default: ''}
-  only: {description: Regular expressions; other keys are not restored., type: list, elements: str, default: []}
-  without: {description: Regular expressions of keys that are not restored., type: list, elements: str, default: []}
+  series: {description: The deployment whose backups are read from O(source)., type: str, default: ''}
+  only: {description: Restore only keys that match one of these regexes., type: list, elements: str, default: []}
+  without: {description: Skip keys that match one of these regexes., type: list, elements: str, default: []}
   password: {description: Password of the instances., type: str, required: true}
   sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
 """
@@ -77,16 +76,16 @@ EXAMPLES = r"""
     sentinel_password: "{{ redis_sentinel_password }}"
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-acted: {description: Whether the instance of this host is the one that is restored into., type: bool, returned: success}
-snapshot: {description: "The backup, with its C(id), C(at) and C(keys).", type: dict, returned: where it acted}
-seconds: {description: How long it took., type: float, returned: where it acted}
-snapshots: {description: "What there is, the newest first.", type: list, returned: where no backup is named}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+acted: {description: Whether this host performed the restore., type: bool, returned: success}
+snapshot: {description: "The backup, with its C(id), C(at) and C(keys).", type: dict, returned: if RV(acted) is true}
+seconds: {description: Duration of the restore in seconds., type: float, returned: if RV(acted) is true}
+snapshots: {description: "The available backups, newest first.", type: list, returned: if O(backup) is empty}
 transfer:
   description: The C(host), C(id) and C(moment) of a backup that must be exported and copied to C(path) on this host.
   type: dict
   returned: in check mode, if another member has the backup
-way_back: {description: The id of the backup of the data of before., type: str, returned: success}
+way_back: {description: ID of the backup that was taken before the restore., type: str, returned: success}
 """
 
 SPEC = {
@@ -96,7 +95,7 @@ SPEC = {
     "backup": {"type": "str", "default": ""},
     "listings": {"type": "dict"},
     "source": {"type": "dict", "no_log": True},
-    # not within the source, all of which is hidden: the name of a deployment stands in many a sentence
+    # Not part of `source`: no_log would mask the deployment's name in all messages.
     "series": {"type": "str", "default": ""},
     "only": {"type": "list", "elements": "str", "default": []},
     "without": {"type": "list", "elements": "str", "default": []},
@@ -107,19 +106,19 @@ SPEC = {
 
 
 def stopped(number, _frame):
-    """A run that is told to end puts back what it changed."""
-    raise Failed(f"[RESTORE_INTERRUPTED] the run was ended by {signal.Signals(number).name}")
+    """Turn a signal into an exception, so that the changes are rolled back."""
+    raise Failed(f"[RESTORE_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
 
 
 def run(module):
-    params, begun = module.params, time.monotonic()
+    params, started = module.params, time.monotonic()
     programs = Programs(params["unit"], params["state"])
     source = {**params["source"], "series": params["series"]} if params["source"] else None
     if not params["backup"]:
         found = programs.run("list", {"source": source})
         module.exit_json(changed=False, steps=[], acted=True, snapshots=found["snapshots"], way_back="")
     if modes.of_deployment(params["deployment"]).has_slots:
-        into_cluster(module, programs, source, begun)
+        into_cluster(module, programs, source, started)
     servers = Servers(params["deployment"], [params["password"]], params["sentinel_password"])
     have = observe(servers, params["deployment"]["me"], params["state"])
     if not acts(params["deployment"]["me"], have):
@@ -130,16 +129,16 @@ def run(module):
             else have["why"]
         )
         module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
-    # one that has begun goes on with what it meant, which need not be the latest any more
-    meant = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
+    # An interrupted restore resumes with the same backup, which may no longer be the latest.
+    resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     if params["listings"] is None:
-        snapshot = programs.run("list", {"from": meant or params["backup"], "source": source})["snapshot"]
+        snapshot = programs.run("list", {"from": resumed_id or params["backup"], "source": source})["snapshot"]
     else:
-        snapshot = select_across_members(params, meant or params["backup"], servers.hosts)
+        snapshot = select_across_members(params, resumed_id or params["backup"], servers.hosts)
     if "parts" in snapshot:
         raise Refused(
-            f"[RESTORE_REQUIRES_CLUSTER] backup {snapshot['id']} is one of a cluster, "
-            f"and {params['deployment']['name']} is none"
+            f"[RESTORE_REQUIRES_CLUSTER] backup {snapshot['id']} is a cluster backup, but "
+            f"{params['deployment']['name']} is not a cluster"
         )
     want: Want = {
         "deployment": params["deployment"],
@@ -150,9 +149,9 @@ def run(module):
         "confirm": params["confirm"],
     }
     steps = plan(want, have)
-    sentences = [describe(step, want, servers.hosts, servers.sentinels) for step in steps]
+    messages = [describe(step, want, servers.hosts, servers.sentinels) for step in steps]
 
-    def restoring(report):
+    def make_restore(report):
         return Restore(servers, programs, want, have, report)
 
     if "path" in snapshot and not module.check_mode and not os.path.exists(snapshot["path"]):
@@ -160,7 +159,7 @@ def run(module):
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
             "host, which may just have become the primary; run playbooks/redis_restore.yml again"
         )
-    take(module, steps, sentences, snapshot, begun, restoring, make_key_check(plan, want, have))
+    take(module, steps, messages, snapshot, started, make_restore, make_key_check(plan, want, have))
 
 
 def select_across_members(params, selector, hosts):
@@ -189,60 +188,60 @@ def make_key_check(planner, want, have):
     return check if baseline else None
 
 
-def into_cluster(module, programs, source, begun):
-    """Restore into a cluster, on the host that does it."""
+def into_cluster(module, programs, source, started):
+    """Restore into a cluster, if this host is the one that coordinates the restore."""
     params, deployment = module.params, module.params["deployment"]
     nodes = Nodes(deployment["nodes"], [params["password"]])
     have = shards_observe.observe(nodes, deployment["me"], programs.state)
     why = shards_plan.idle(deployment["me"], have, nodes.hosts)
     if why:
         module.exit_json(changed=False, steps=[], acted=False, why=why, way_back="")
-    meant = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
+    resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     want: shards_plan.Want = {
         "name": deployment["name"],
         "me": deployment["me"],
         "hosts": nodes.hosts,
-        "snapshot": programs.run("list", {"from": meant or params["backup"], "source": source})["snapshot"],
+        "snapshot": programs.run("list", {"from": resumed_id or params["backup"], "source": source})["snapshot"],
         "only": params["only"],
         "without": params["without"],
         "source": source,
         "confirm": params["confirm"],
     }
     steps = shards_plan.plan(want, have)
-    sentences = [shards_plan.describe(step, want) for step in steps]
+    messages = [shards_plan.describe(step, want) for step in steps]
 
-    def restoring(report):
+    def make_restore(report):
         return shards_apply.Restore(nodes, programs, want, have, report)
 
-    take(module, steps, sentences, want["snapshot"], begun, restoring, make_key_check(shards_plan.plan, want, have))
+    take(module, steps, messages, want["snapshot"], started, make_restore, make_key_check(shards_plan.plan, want, have))
 
 
-def take(module, steps, sentences, snapshot, begun, restoring, check_keys):
-    """Take the steps, or say what they would be, and end; `restoring` makes what takes them."""
-    restore, more = None, {}
+def take(module, steps, messages, snapshot, started, make_restore, check_keys):
+    """Apply the steps, or only report them in check mode, and exit. `make_restore(report)` returns the executor."""
+    restore, extra_results = None, {}
     if module.check_mode and "path" in snapshot:
         transfer = {"host": snapshot["stored_on"], "moment": snapshot.get("moment", 0)}
-        more["transfer"] = {**transfer, "id": snapshot["id"], "path": snapshot["path"]}
+        extra_results["transfer"] = {**transfer, "id": snapshot["id"], "path": snapshot["path"]}
     if not module.check_mode:
-        sentences = []
-        restore = restoring(sentences.append)
+        messages = []
+        restore = make_restore(messages.append)
         try:
             restore.take(steps, check_keys)
         except Failed as error:
-            module.fail_json(msg=f"{error}", steps=sentences, changed=bool(sentences))
+            module.fail_json(msg=f"{error}", steps=messages, changed=bool(messages))
     module.exit_json(
         changed=True,
-        steps=sentences,
+        steps=messages,
         acted=True,
         way_back=restore.way_back if restore else "",
         snapshot=snapshot,
-        seconds=round(time.monotonic() - begun, 1),
-        **more,
+        seconds=round(time.monotonic() - started, 1),
+        **extra_results,
     )
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
         signal.signal(number, stopped)

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Converge the Sentinel of a machine: its file, its unit, what it watches and how."""
+"""Converge the configuration file, systemd unit and monitors of this host's Sentinel."""
 
 import os
 import typing
@@ -31,15 +31,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan i
 
 DOCUMENTATION = r"""
 module: redis_sentinel
-short_description: Converge a Sentinel while it runs
+short_description: Configure a Sentinel, without a restart where possible
 description:
-  - Writes sentinel.conf on the first day. Afterwards the file is Sentinel's own, and differences are set with
+  - Writes sentinel.conf on the first run. After that, Sentinel owns the file, and changes are applied with
     C(SENTINEL MONITOR), C(SENTINEL SET), C(SENTINEL REMOVE), C(SENTINEL CONFIG SET) and C(ACL SETUSER).
-  - A monitor is added for the primary of that moment, asked from the servers. A Sentinel that watches the deployment
-    already is never told who is primary.
-  - What only a start can change is put into the file while the unit is stopped. All that Sentinel keeps there stays.
-  - A monitor is left alone while its deployment fails over.
-  - Used through the action of the same name, which renders the files.
+  - A new monitor points to the current primary, which is queried from the servers. The primary of an existing monitor
+    is never overridden.
+  - Settings that require a restart are written to the file while the unit is stopped. Sentinel's state is preserved.
+  - A monitor is not changed during a failover of its deployment.
+  - Used through the action plugin of the same name, which renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -49,13 +49,13 @@ extends_documentation_fragment:
 options:
   unit: {description: The systemd unit., type: str, required: true}
   conf: {description: The file sentinel.conf without its monitors.}
-  files: {description: Other files and folders; without C(content) it is a folder.}
-  password: {description: Password of this Sentinel and towards the others., type: str, required: true}
-  hooks: {description: "Each hook and the path of its program, empty for none.", type: dict, default: {}}
+  files: {description: Other files and directories to manage. An entry without C(content) is a directory.}
+  password: {description: Password of this Sentinel and its peers., type: str, required: true}
+  hooks: {description: "The script path of each hook, or an empty string.", type: dict, default: {}}
   certificate:
     description:
-      - Of a server that speaks TLS the paths C(ca), C(certificate) and C(key), the CAs as C(ca_content) and
-        C(authority), and the C(names) in it. A new one is C(certificate_content), for the key beside the present one.
+      - With TLS, the paths C(ca), C(certificate) and C(key), the CAs (C(ca_content) and C(authority)), and the required
+        C(names). C(certificate_content) is a new certificate for the key that is staged next to the current one.
     type: dict
     default: {}
   me: {description: "Address and port at which the others reach this Sentinel.", type: str, default: ''}
@@ -69,10 +69,10 @@ options:
       deployment: {description: Name of the deployment., type: str, required: true}
       mode: {description: Mode of the deployment., type: str, required: true}
       quorum: {description: Sentinels that have to agree that the primary is down., type: int, required: true}
-      auth_pass: {description: Password with which it logs in to the instances., type: str, required: true}
-      password: {description: Password with which the toolkit does., type: str, required: true}
-      settings: {description: Settings of the monitor in Sentinel's own spelling., type: dict, default: {}}
-      initial: {description: "Address and port of the first day's primary.", type: str, required: true}
+      auth_pass: {description: Password that Sentinel uses for the instances., type: str, required: true}
+      password: {description: Password that Cistern uses for the instances., type: str, required: true}
+      settings: {description: Settings of the monitor in sentinel.conf syntax., type: dict, default: {}}
+      initial: {description: "Address and port of the initial primary.", type: str, required: true}
       nodes:
         description: The instances, each a mapping of C(host), C(address) and C(port).
         type: list
@@ -95,32 +95,32 @@ options:
     default: []
   phase:
     description:
-      - V(change) does what can be done while the Sentinel runs, and tells in C(phases) what is left to the others.
-      - V(rotate) makes it use a new password, V(finish) makes it forget the old one. All Sentinels have to finish
-        a phase before the next, so that they keep talking to each other.
-      - V(move) restarts it to speak TLS to everybody, or plain text again, one Sentinel after the other.
-      - V(restart) restarts if something waits for it, so that a play can let one Sentinel go after the other.
+      - V(change) applies the changes that need no restart, and returns the remaining phases in RV(phases).
+      - V(rotate) starts using a new password, and V(finish) removes the old one. All Sentinels must finish a phase
+        before the next one begins, so that they stay connected.
+      - V(move) restarts the Sentinel to enable or disable TLS on its outgoing connections, one Sentinel at a time.
+      - V(restart) restarts the Sentinel if necessary, as part of a rolling restart.
       - V(reset) removes the previous addresses of replicas. Run it on one Sentinel at a time.
-      - V(forget) makes it forget replicas and Sentinels that the inventory lacks; one Sentinel after the other.
-      - V(prove) opens its connections to instances and Sentinels anew, waits until it has its quorum, and fails with
-        what refuses it.
+      - V(forget) removes replicas and Sentinels that are not in the inventory. Run it on one Sentinel at a time.
+      - V(prove) tests new connections to the instances and the other Sentinels, and waits for the quorum. It fails if a
+        connection is refused.
     type: str
     choices: [change, rotate, move, restart, reset, finish, forget, prove]
     default: change
-  playing: {description: "Hosts that this run goes through, in phase V(prove).", type: list, elements: str, default: []}
+  playing: {description: "Hosts in the current run, for phase V(prove).", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
-- name: Make the Sentinel what the inventory says
+- name: Configure the Sentinel
   cistern.core.redis_sentinel: {unit: redis-sentinel.service}  # the rest comes from the role's vars/sentinel.yml
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-pending: {description: What waits for a restart., type: list, returned: always}
-phases: {description: Later phases that have something to do., type: list, returned: always}
-former: {description: Whether it takes a password that the inventory lacks., type: bool, returned: always}
-notes: {description: "What Sentinel knows and the inventory lacks.", type: list, returned: always}
-version: {description: The version that runs., type: str, returned: always}
-health: {description: What is not whole of each deployment., type: dict, returned: in phase prove}
+steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
+pending: {description: Changes that require a restart., type: list, returned: always}
+phases: {description: Later phases that have pending steps., type: list, returned: always}
+former: {description: Whether it accepts a password that is not in the inventory., type: bool, returned: always}
+notes: {description: "Notices, for example about members that are not in the inventory.", type: list, returned: always}
+version: {description: The running Sentinel version., type: str, returned: always}
+health: {description: Health problems by deployment., type: dict, returned: in phase prove}
 """
 
 SPEC = {
@@ -133,13 +133,13 @@ STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
 def of_phase(steps: list[Step], phase) -> list[Step]:
-    """Return the steps of a phase. A program that a Sentinel still wants to run is not removed before its restart."""
-    waits = any(step["do"] == "restart" for step in steps)
-    return [step for step in steps if step["phase"] == phase and not (waits and step["do"] == "remove")]
+    """Return the steps of a phase. Files are not removed while a restart is pending: Sentinel may still run them."""
+    is_restart_pending = any(step["do"] == "restart" for step in steps)
+    return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
 
 
 def take(module, want: Want):
-    """Take the steps of the phase, look again, and fail if one is left."""
+    """Apply the steps of the phase, then plan again and fail if any remain."""
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = planned(want, link)
@@ -158,8 +158,8 @@ def take(module, want: Want):
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
     result["former"] = forgets(later)
     result["pending"] = [waiting(step) for step in later if step["phase"] == "restart"]
-    unwatched = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
-    problems = [*have["blocked"].values(), *unwatched]
+    unmonitored = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
+    problems = [*have["blocked"].values(), *unmonitored]
     if problems:
         module.fail_json(msg=" ".join(problems), changed=bool(actions), **result)
     module.exit_json(changed=bool(actions), version=have["running_version"] or have["version"], **result)
@@ -169,18 +169,18 @@ def prove(module, want: Want):
     if has_failed_member(want):
         # Deferred changes would fail the verification.
         module.exit_json(changed=False, health=drift(want).get("health", {}))
-    health, left = redis_prove.sentinel(want, lambda: redis_sentinel_state.observe(want, redis_server.Link()))
+    health, problems = redis_prove.sentinel(want, lambda: redis_sentinel_state.observe(want, redis_server.Link()))
     health = key_by_deployment(want, health)
-    if left:
+    if problems:
         module.fail_json(
-            msg=f"[SENTINEL_DEPLOYMENT_DEGRADED] The run leaves a deployment that is not whole. {'; '.join(left)}",
+            msg=f"[SENTINEL_DEPLOYMENT_DEGRADED] A deployment is still degraded after the run. {'; '.join(problems)}",
             health=health,
         )
     module.exit_json(changed=False, health=health)
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = wanted(module.params, module.params["phase"], module.check_mode)
     try:
@@ -190,9 +190,9 @@ def main():
     except redis_server.WrongPassword as error:
         module.fail_json(
             msg=(
-                f"[SENTINEL_PASSWORD_REJECTED] The Sentinel of {want['unit']} refuses the passwords of the inventory "
-                f"and of its file ({error}). Write the password it has into redis_sentinel_password, run, and change "
-                "it from there."
+                f"[SENTINEL_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the ones in "
+                f"sentinel.conf ({error}). Set redis_sentinel_password to the Sentinel's current password and rerun, "
+                "then change the password."
             )
         )
     except FAILURES as error:
