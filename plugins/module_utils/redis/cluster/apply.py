@@ -1,4 +1,4 @@
-"""Take the steps of a plan for a Redis Cluster. No thinking here: that is redis/cluster/plan.py."""
+"""Apply the steps that redis/cluster/plan.py has planned."""
 
 from __future__ import annotations
 
@@ -15,47 +15,50 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import Mover
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 
-# Seconds. Who was forgotten is not listened to for a minute (CLUSTER FORGET); a copy of all data may take long.
+# Timeouts in seconds for gossip and for a full synchronization. CLUSTER FORGET bans a node for one minute.
 KNOWN, COPIED = 90, 3600
 
 
 class Run:
-    """The steps on real nodes. `ids` are {endpoint: id}; `until` is when moves of slots are put off to the next run.
+    """Applies steps to the nodes. Each kind of step has a method of the same name.
 
-    `notes` gets what an operator has to know. With `marks`, the next run knows of moves that were interrupted.
+    `ids` is {endpoint: node ID}. Migration pauses at the monotonic time `until`. Messages for the operator are appended
+    to `notes`. With `marks`, one slot per target is left in the importing state, so that a later run resumes the
+    migration.
     """
 
     def __init__(self, nodes: Nodes, members: list[Member], ids: dict[str, str], until: float, notes, marks=True):
         self.nodes, self.ids, self.until, self._notes, self._marks = nodes, dict(ids), until, notes, marks
         self._members = {each["endpoint"]: each for each in members}
-        self._copying: list[str] = []
+        self._syncing: list[str] = []
 
     def take(self, steps: list[Step]) -> bool:
-        """Take the steps; return whether all of them were, and none was put off."""
+        """Apply the steps. Return False if some were postponed."""
         for number, step in enumerate(steps):
             if step["do"] != "replicate":
-                self._wait_copied()
+                self._wait_for_replicas()
             if self._marks and step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
-                self._mark(steps[number:])
+                self._mark_last_slots(steps[number:])
             if getattr(self, step["do"].replace(" ", "_"))(step) is False:
                 return False
-        self._wait_copied()
+        self._wait_for_replicas()
         return True
 
-    def _mark(self, steps: list[Step]):
-        """Mark the slot that each target gets last, so that a run which finds it knows of the moves that are left."""
-        # a replica takes no marks, and a failover would leave a marked slot at nobody: these have theirs after it
+    def _mark_last_slots(self, steps: list[Step]):
+        """Set each target's last slot to importing, so that a later run can detect an unfinished migration."""
+        # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
+        # owner.
         replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
         last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
         for endpoint, step in last.items():
             self._wait_serving(step["at"], endpoint)
             task = tasks.getting(self.nodes.client(endpoint))
-            # what it is just getting takes no mark
+            # A slot that is part of a running atomic migration cannot be marked.
             slots = [slot for slot in redis_slots.expanded(step["slots"]) if not task or slot not in task.slots]
             if slots:
                 self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slots[-1], "IMPORTING", self.ids[step["at"]])
 
-    # -- a cluster that is made, and members that join
+    # -- Creating a cluster and adding nodes
 
     def number(self, step):
         for epoch, endpoint in enumerate(step["nodes"], 1):
@@ -67,34 +70,34 @@ class Run:
         except redis_server.RedisError as error:
             if "unknown" not in str(error).lower():
                 raise
-            # before 7.0
+            # ADDSLOTSRANGE requires Redis 7.0.
             self.nodes.command(step["at"], "CLUSTER", "ADDSLOTS", *redis_slots.expanded(step["slots"]))
 
     def meet(self, step):
-        """Make nodes known to one of the members, and wait until all of them know all."""
-        # one that answers and that they have forgotten is no member any more
+        """Send CLUSTER MEET to one member, and wait until all nodes know each other."""
+        # A running node that the cluster has forgotten is not a member.
         members = self.nodes.view(step["at"]).get("knows", {})
         everyone = {step["at"], *step["nodes"], *(each for each, name in self.ids.items() if name in members)}
-        until, again = time.monotonic() + KNOWN, 0.0
+        deadline, next_meet = time.monotonic() + KNOWN, 0.0
         while True:
-            if time.monotonic() > again:
-                again = time.monotonic() + 5
+            if time.monotonic() > next_meet:
+                next_meet = time.monotonic() + 5
                 for endpoint in step["nodes"]:
                     member = self._members[endpoint]
-                    where = [_address(member["address"]), member["port"], member["bus_port"]]
-                    self.nodes.command(step["at"], "CLUSTER", "MEET", *where)
-            missing = self._strangers(everyone)
+                    arguments = [_resolve_address(member["address"]), member["port"], member["bus_port"]]
+                    self.nodes.command(step["at"], "CLUSTER", "MEET", *arguments)
+            missing = self._find_unconnected_pair(everyone)
             if not missing:
                 return
-            if time.monotonic() > until:
+            if time.monotonic() > deadline:
                 raise TimeoutError(
-                    f"[CLUSTER_MEET_TIMEOUT] after {KNOWN} s {missing[0]} does not know {missing[1]}: is port "
-                    f"{missing[2]} (cluster bus) open between them?"
+                    f"[CLUSTER_MEET_TIMEOUT] {missing[0]} has not connected to {missing[1]} after {KNOWN} s; check "
+                    f"that the cluster bus port {missing[2]} is open between them"
                 )
             time.sleep(0.1)
 
-    def _strangers(self, endpoints):
-        """Return two that do not know each other yet, and the port between them; None where all do."""
+    def _find_unconnected_pair(self, endpoints):
+        """Return (host, other host, its bus port) for two nodes that are not connected yet, or None."""
         for endpoint in endpoints:
             knows = self.nodes.view(endpoint).get("knows", {})
             for other in endpoints:
@@ -105,8 +108,8 @@ class Run:
         return None
 
     def detach(self, step):
-        """Make a replica a primary without slots, known to the others as before."""
-        # it drops its data first
+        """Turn a replica into an empty primary that is still a member of the cluster."""
+        # The reset flushes the data, which can take a long time.
         client = self.nodes.connect(step["at"], COPIED)
         client.execute_command("CLUSTER", "RESET", "SOFT")
         client.close()
@@ -120,27 +123,27 @@ class Run:
                 self.nodes.command(step["at"], "CLUSTER", "REPLICATE", self.ids[step["of"]])
                 break
             except redis_server.RedisError as error:
-                # the news of who it is may be on the way
+                # Gossip about the new primary may not have arrived yet.
                 if "Unknown node" not in str(error) and "only replicate a master" not in str(error):
                     raise
                 if time.monotonic() > until:
                     raise
                 time.sleep(0.2)
-        self._copying.append(step["at"])
+        self._syncing.append(step["at"])
 
-    def _wait_copied(self):
-        """Wait until the new replicas have the data of their primaries."""
+    def _wait_for_replicas(self):
+        """Wait until the new replicas have synchronized."""
         began = time.monotonic()
         until = began + KNOWN
-        while self._copying:
-            view = self.nodes.view(self._copying[0])
+        while self._syncing:
+            view = self.nodes.view(self._syncing[0])
             if view.get("linked") and not view.get("syncs"):
-                self._copying.pop(0)
+                self._syncing.pop(0)
                 continue
             if view.get("syncs"):
                 until = min(time.monotonic() + KNOWN, began + COPIED)
             if time.monotonic() > until:
-                host = self.nodes.hosts[self._copying[0]]
+                host = self.nodes.hosts[self._syncing[0]]
                 raise TimeoutError(
                     f"[CLUSTER_REPLICA_LINK_DOWN] {host} has not synchronized with its primary after "
                     f"{until - began:.0f} s; see its log"
@@ -150,7 +153,7 @@ class Run:
     def fail_over(self, step):
         failover.take_over(self.nodes, step["at"], step["of"])
 
-    # -- slots
+    # -- Slots
 
     def _wait_serving(self, source, target):
         """Wait until both nodes accept writes and know the source's slots, which takes a new node a few seconds.
@@ -162,8 +165,8 @@ class Run:
             while not _is_ready(self.nodes.view(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
-                        f"[CLUSTER_STATE_FAIL] after {KNOWN} s {self.nodes.hosts[endpoint]} holds the cluster for "
-                        "failed"
+                        f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
+                        f"incomplete slot map after {KNOWN} s"
                     )
                 time.sleep(0.1)
 
@@ -179,7 +182,7 @@ class Run:
     def move(self, step):
         self._wait_serving(step["at"], step["to"])
         if tasks.follow(self.nodes.client(step["to"])):
-            # what an earlier run began is there now, and the rest is planned anew
+            # An earlier run's migration has just finished, so the plan is out of date.
             return False
         evicted = self._count_evictions(step["to"])
         mover = atomic.mover(self.nodes, step["at"], step["to"], self.ids)
@@ -199,18 +202,18 @@ class Run:
                     return False
                 del slots[: len(chunk)]
         except redis_server.RedisError:
-            self._mark_heir(step, slots[-1])
+            self._mark_new_primary(step, slots[-1])
             raise
         finally:
             self._notes += mover.notes
             mover.close()
         return True
 
-    def _mark_heir(self, step, slot):
-        """Mark a slot at who took over from the target: else, without the marks of that one, nobody gives it more."""
+    def _mark_new_primary(self, step, slot):
+        """If the target has failed over, mark a slot on its new primary, so that the migration is resumed there."""
         if not self._marks:
             return
-        # a failover that ends a move has only just begun
+        # Let the failover that interrupted the migration finish.
         time.sleep(1)
         view = self.nodes.view(step["to"])
         of = view["knows"][view["id"]]["of"] if view["answers"] else ""
@@ -219,11 +222,11 @@ class Run:
                 self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slot, "IMPORTING", self.ids[step["at"]])
 
     def take_back(self, step):
-        """Send keys that lie at a node which does not serve their slots to the one that does."""
+        """Move keys from a node that does not own their slots to the owner."""
         mover = Mover(self.nodes, step["at"], step["to"], self.ids)
         try:
             for slot in redis_slots.expanded(step["slots"]):
-                mover.strays(slot)
+                mover.return_stray_keys(slot)
         finally:
             self._notes += mover.notes
             mover.close()
@@ -232,14 +235,15 @@ class Run:
         tasks.cancel(self.nodes.client(step["at"]))
         for slot in redis_slots.expanded(step["slots"]):
             if step.get("to"):
-                # of a slot that it waits for a node takes no news: after a failover it is nobody's there
+                # A node ignores ownership updates for an importing slot, so after a failover it sees the slot as
+                # unassigned.
                 self.nodes.command(step["at"], "CLUSTER", "SETSLOT", slot, "NODE", self.ids[step["to"]])
             self.nodes.command(step["at"], "CLUSTER", "SETSLOT", slot, "STABLE")
 
-    # -- members that leave
+    # -- Removing nodes
 
     def forget(self, step):
-        """Let every member forget one, within the minute for which each of them holds to that."""
+        """Send CLUSTER FORGET to all members. This must finish within the one-minute ban."""
         for endpoint in self.ids:
             if endpoint == step["at"] and self.ids[endpoint] == step["id"]:
                 continue
@@ -256,8 +260,8 @@ def _is_ready(view, source_id: str) -> bool:
     return bool(view.get("ok") and (source.get("slots") or source.get("of")))
 
 
-def _address(name: str) -> str:
-    """Return the address of a name: CLUSTER MEET takes no names."""
+def _resolve_address(name: str) -> str:
+    """Resolve a host name. CLUSTER MEET accepts only IP addresses."""
     try:
         return str(ipaddress.ip_address(name))
     except ValueError:

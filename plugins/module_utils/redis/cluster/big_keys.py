@@ -1,4 +1,4 @@
-"""Keys that are so big that both servers stand still while one of them moves: looked for before slots do."""
+"""Warn about large keys before a slot migration. MIGRATE blocks both servers while it transfers a key."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 
-# Bytes: a server writes, sends and reads about 100 MB a second.
+# The size threshold in bytes, and the approximate bytes per second at which a key is migrated.
 BIG, A_SECOND = 32 << 20, 100 << 20
-# A keyspace may be too large to look at each key. Seconds, and keys of a slot.
+# Limits of the search: total seconds, and keys per slot.
 PATIENCE, MOST = 5, 1000
 SHOWN = 5
 
 
 def sentences(nodes: Nodes, steps: list[Step]) -> list[str]:
-    """Return sentences about the biggest keys that the steps move, as far as a look of some seconds finds them."""
+    """Return warnings about the largest keys that the steps would migrate. The search is limited to a few seconds."""
     until, slots = time.monotonic() + PATIENCE, 0
     found: list[tuple[int, str]] = []
     moves = [step for step in steps if step["do"] == "move"]
@@ -25,22 +25,22 @@ def sentences(nodes: Nodes, steps: list[Step]) -> list[str]:
         client = nodes.client(step["at"])
         for slot in redis_slots.expanded(step["slots"]):
             if time.monotonic() > until:
-                return _sentences(found, f" (in the first {slots} slots; there may be more)")
+                return _format_warnings(found, f" (in the first {slots} slots; there may be more)")
             slots += 1
             keys = client.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MOST)
             try:
                 sizes = client.many([("MEMORY", "USAGE", key, "SAMPLES", 5) for key in keys]) if keys else []
             except redis_server.RedisError:
-                # one of a slot that is half way has gone meanwhile
+                # A key of a partially migrated slot has moved in the meantime.
                 continue
-            # one that has gone meanwhile has no size
+            # A key that was deleted in the meantime has no size.
             found += [(int(size), key) for size, key in zip(sizes, keys) if size.isdigit() and int(size) >= BIG]
-    return _sentences(found)
+    return _format_warnings(found)
 
 
-def _sentences(found, more="") -> list[str]:
+def _format_warnings(found, caveat="") -> list[str]:
     return [
-        f"[CLUSTER_LARGE_KEY] the key {key!r} has {size >> 20} MiB{more}: while it moves, two servers answer nobody "
-        f"for about {size / A_SECOND:.1f} s"
+        f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks both servers for "
+        f"about {size / A_SECOND:.1f} s"
         for size, key in sorted(found, reverse=True)[:SHOWN]
     ]

@@ -1,4 +1,4 @@
-"""What is wanted of a Redis Cluster, what its nodes say, and what is done about it."""
+"""Types for the desired state, the observed state and the steps of a Redis Cluster."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from ..contract import Node
 
 
 class Member(Node):
-    """An instance that is declared. `machine` and `zone` are where it stands; the bus has a port of its own."""
+    """A node in the inventory. `machine` and `zone` are its failure domains."""
 
     endpoint: str
     bus_port: int
@@ -21,29 +21,29 @@ class Member(Node):
 class Want(typing.TypedDict):
     name: str
     nodes: list[Member]
-    # of each primary
+    # per primary
     replicas: int
     # whether new primaries get slots, and surplus ones give theirs up
     rebalance: bool
-    # members that are to be taken away
+    # nodes to remove
     leaving: list[Member]
 
 
 class Known(typing.TypedDict):
-    """What a node says of a node, itself included: a line of CLUSTER NODES."""
+    """One line of CLUSTER NODES."""
 
     endpoint: str
     flags: list[str]
     # the id of its primary, '' for a primary
     of: str
-    # of its slots: the higher one is the later
+    # the config epoch; the higher epoch wins a slot conflict
     epoch: int
     linked: bool
     slots: list[str]
 
 
 class OpenSlot(typing.TypedDict):
-    """A slot that a node has marked as on its way; `state` is importing or migrating, `node` the other end's id."""
+    """A slot in the `state` importing or migrating. `node` is the ID of the other node."""
 
     slot: int
     state: str
@@ -55,17 +55,17 @@ class _Answers(typing.TypedDict):
 
 
 class NodeView(_Answers, total=False):
-    """What a node says; one that does not answer has a `why` alone. Sizes are in bytes."""
+    """The state that one node reports. An unreachable node has only `answers` and `why`. Sizes are in bytes."""
 
     why: str
     id: str
-    # whether it serves: CLUSTER INFO, cluster_state
+    # whether CLUSTER INFO reports cluster_state:ok
     ok: bool
     epoch: int
     knows: dict[str, Known]
     open: list[OpenSlot]
     keys: int
-    # as a replica: its link, and whether it copies all data
+    # whether the replication link is up, and whether the node is synchronizing or loading
     linked: bool
     syncs: bool
     offset: int
@@ -85,12 +85,12 @@ class NodeView(_Answers, total=False):
     slot_keys: dict[int, int]
     # of a stopped node: whether it has a nodes.conf that lists other nodes
     is_member: bool
-    # keys that it has in slots which are in question, {slot: number}
+    # {slot: number of keys} for open and unassigned slots
     held: dict[int, int]
 
 
 class Have(typing.TypedDict):
-    """Each by its endpoint."""
+    """The views of all nodes, by endpoint."""
 
     nodes: dict[str, NodeView]
 
@@ -100,14 +100,14 @@ class _Do(typing.TypedDict):
 
 
 class Step(_Do, total=False):
-    """`at` is the endpoint of the node that is told, `to` and `of` are others."""
+    """`at` is the endpoint that receives the command. `to` is the target of a transfer, and `of` is a primary."""
 
     at: str
     to: str
     of: str
     nodes: list[str]
     slots: list[str]
-    # the id of a member that is forgotten
+    # the ID of the node to forget
     id: str
     # function libraries to copy, and those of them that the target has with different code
     libraries: list[str]

@@ -1,4 +1,4 @@
-"""A replica of a Redis Cluster takes the part of its primary: coordinated by both, no acknowledged write lost."""
+"""Manual failover in a Redis Cluster. With a reachable primary, no acknowledged write is lost."""
 
 from __future__ import annotations
 
@@ -11,33 +11,35 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
 
-# The server gives an attempt up after 5 s (manual failover timeout in src/cluster.h), and lets writes go on.
+# Seconds per attempt, and their number. Redis aborts a manual failover and resumes writes after 5 s (src/cluster.h).
 ATTEMPT, ATTEMPTS = 7, 4
 
 
 def primary_of(have: Have, replica: str, hosts) -> str:
-    """Return the endpoint whose part a replica is to take, '' where it is primary itself.
+    """Return the endpoint of a replica's primary, or "" if the node is itself a primary.
 
     Raises Refused if the primary responds and the cluster is degraded.
     """
     view = have["nodes"][replica]
     if not view["answers"]:
-        raise Refused(f"[CLUSTER_NODE_UNREACHABLE] {hosts[replica]} does not answer ({view['why']})")
-    name = view["knows"][view["id"]]["of"]
-    if not name:
+        raise Refused(f"[CLUSTER_NODE_UNREACHABLE] {hosts[replica]} is unreachable ({view['why']})")
+    primary_id = view["knows"][view["id"]]["of"]
+    if not primary_id:
         return ""
-    # by its id: where instances are known by names, nodes still tell addresses of one another
-    there = {each["id"]: endpoint for endpoint, each in answering(have).items()}
-    answers = name in there
-    primary = there.get(name) or (view["knows"][name]["endpoint"] if name in view["knows"] else "")
-    wrong = gate.problems(have, hosts) if answers else []
-    if wrong:
-        raise Refused("; ".join(wrong))
+    # Match by node ID: nodes report IP addresses even if the inventory uses host names.
+    endpoints = {each["id"]: endpoint for endpoint, each in answering(have).items()}
+    is_reachable = primary_id in endpoints
+    primary = endpoints.get(primary_id) or (
+        view["knows"][primary_id]["endpoint"] if primary_id in view["knows"] else ""
+    )
+    problems = gate.problems(have, hosts) if is_reachable else []
+    if problems:
+        raise Refused("; ".join(problems))
     return primary
 
 
 def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
-    """Return the step that replaces `primary`, the result of primary_of(). `how` is the option of CLUSTER FAILOVER."""
+    """Return the step that replaces `primary`, the result of find_primary(). `how` is the CLUSTER FAILOVER option."""
     view = have["nodes"][replica]
     responds = view["knows"][view["id"]]["of"] in {each["id"] for each in answering(have).values()}
     return (
@@ -60,23 +62,24 @@ STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _assess_lost_primary)}
 
 
 def crowded(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
-    """Return a sentence where the machine of the replica has half of the primaries afterwards."""
+    """Return a warning if the failover puts at least half of the primaries on the replica's machine."""
     serving = {name for name in owners(answering(have).values()) if name}
-    present = {endpoint for endpoint, view in answering(have).items() if view["id"] in serving} - {primary} | {replica}
+    primaries = {endpoint for endpoint, view in answering(have).items() if view["id"] in serving} - {primary} | {
+        replica
+    }
     machines = {each["endpoint"]: each["machine"] for each in members}
-    here = [endpoint for endpoint in present if machines.get(endpoint) == machines[replica]]
-    if 2 * len(here) < len(present):
+    colocated = [endpoint for endpoint in primaries if machines.get(endpoint) == machines[replica]]
+    if 2 * len(colocated) < len(primaries):
         return []
     return [
-        f"[CLUSTER_PRIMARIES_COLOCATED] {machines[replica].split()[0]} has {len(here)} of {len(present)} primaries "
-        "now: without it nobody could fail over. The next run of playbooks/redis.yml hands one of them over to "
-        "another machine"
+        f"[CLUSTER_PRIMARIES_COLOCATED] {machines[replica].split()[0]} now hosts {len(colocated)} of {len(primaries)} "
+        "primaries. If it fails, there is no majority for a failover. The next run of playbooks/redis.yml moves a "
+        "primary to another machine"
     ]
 
 
 def forced(have: Have) -> str:
-    """Return how a replica takes over from a primary that is gone: with the votes of the others, or where most of them
-    are gone, without.
+    """Return FORCE if a majority of the primaries can vote on a failover, otherwise TAKEOVER.
 
     https://redis.io/docs/latest/commands/cluster-failover/
     """
@@ -86,10 +89,10 @@ def forced(have: Have) -> str:
 
 
 def take_over(nodes: Nodes, replica: str, primary: str, how="") -> None:
-    """Make the replica at an endpoint the primary, and the present one its replica. Raises Failed.
+    """Promote a replica and wait until the roles have changed. Raises Failed.
 
-    `how` is what forced() says, where the primary is gone. OK is the answer to a beginning: who is what says each of
-    the two itself.
+    If the primary is down, `how` is the result of select_force_option(). CLUSTER FAILOVER returns OK as soon as it has
+    started, so the roles are polled.
     """
     for _attempt in range(ATTEMPTS):
         if _role(nodes, replica) != "master":
@@ -101,12 +104,12 @@ def take_over(nodes: Nodes, replica: str, primary: str, how="") -> None:
             time.sleep(0.02)
     raise Failed(
         f"[CLUSTER_FAILOVER_FAILED] {nodes.hosts[replica]} did not take over from {nodes.hosts.get(primary, primary)} "
-        f"in {ATTEMPTS} attempts; its log says why"
+        f"in {ATTEMPTS} attempts; see its log"
     )
 
 
 def hand_over(deployment, passwords) -> None:
-    """Let a replica take over from the instance `me` of a deployment: the one that has most of its data."""
+    """Fail over from the deployment's instance `me` to its most up-to-date replica. Raises Failed."""
     nodes = Nodes(deployment["nodes"], passwords)
     views = {endpoint: view for endpoint, view in nodes.observe()["nodes"].items() if view["answers"]}
     me = deployment["me"]

@@ -29,7 +29,7 @@ def is_too_small(replica: NodeView, primary: NodeView) -> bool:
     return is_lower and replica["memory"] + replica.get("overhead", 0) > limit
 
 
-def _host(want: Want, endpoint: str) -> str:
+def _get_host(want: Want, endpoint: str) -> str:
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     return hosts.get(endpoint, endpoint)
 
@@ -64,7 +64,7 @@ def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
     before = source["maxmemory"] / max(1, len(own_slots(source)))
     if source.get("evicted") and 0 < before * (1 - CAPACITY_TOLERANCE) <= limit / (slots + _count_slots(incoming)):
         return
-    host = _host(want, step["to"])
+    host = _get_host(want, step["to"])
     yield Risk(
         f"[CLUSTER_INSUFFICIENT_MEMORY] {host} would need about {size(needed)} after receiving "
         f"{_count_slots(incoming)} slots, but its maxmemory is {size(limit)}. It would evict keys or reject writes.",
@@ -75,10 +75,10 @@ def _assess_memory(step: Step, want: Want, have: Have) -> Risks:
 
 def _assess_move(step: Step, want: Want, have: Have) -> Risks:
     yield from _assess_memory(step, want, have)
-    source, host = shard_view(have, step["at"]), _host(want, step["to"])
+    source, host = shard_view(have, step["at"]), _get_host(want, step["to"])
     if source.get("libraries", {}) is None:
         yield Risk(
-            f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_host(want, step['at'])}, so its function "
+            f"[CLUSTER_FUNCTIONS_UNREADABLE] FUNCTION LIST fails on {_get_host(want, step['at'])}, so its function "
             f"libraries cannot be copied to {host}.",
             "Wait until the server has loaded its data, and do not rename or deny the FUNCTION command.",
             want["name"],
@@ -98,14 +98,14 @@ def _assess_copy(step: Step, want: Want, _have: Have) -> Risks:
     if step["conflicts"]:
         yield Risk(
             f"[CLUSTER_FUNCTION_CONFLICT] The function libraries {', '.join(step['conflicts'])} differ between the "
-            f"primaries. Slots that move from {_host(want, step['at'])} to {_host(want, step['to'])} would run "
+            f"primaries. Slots that move from {_get_host(want, step['at'])} to {_get_host(want, step['to'])} would run "
             "different code.",
             "Load the same version on all primaries with FUNCTION LOAD REPLACE.",
         )
 
 
 def _assess_failover(step: Step, want: Want, have: Have) -> Risks:
-    replica, host = have["nodes"][step["at"]], _host(want, step["at"])
+    replica, host = have["nodes"][step["at"]], _get_host(want, step["at"])
     if is_too_small(replica, have["nodes"].get(step["of"], replica)):
         yield Risk(
             f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses {size(replica['memory'] + replica.get('overhead', 0))}, but "
@@ -123,8 +123,8 @@ def _assess_replicate(step: Step, want: Want, have: Have) -> Risks:
     own, orphaned = view["knows"][view["id"]], view["keys"] - sum(view["held"].values())
     if orphaned > 0 and not own["of"] and not own["slots"]:
         yield Risk(
-            f"[CLUSTER_ORPHANED_KEYS] {_host(want, step['at'])} serves no slots and holds {orphaned} keys, which it "
-            "would lose as a replica.",
+            f"[CLUSTER_ORPHANED_KEYS] {_get_host(want, step['at'])} serves no slots and holds {orphaned} keys, which "
+            "it would lose as a replica.",
             "Run playbooks/doctor.yml for the commands that return them to their shards, or delete them with FLUSHALL.",
         )
 
@@ -132,7 +132,7 @@ def _assess_replicate(step: Step, want: Want, have: Have) -> Risks:
 def _assess_forget(step: Step, want: Want, _have: Have) -> Risks:
     if step.get("slots"):
         yield Risk(
-            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_host(want, step['at'])}), the primary for "
+            f"[CLUSTER_SHARD_LOST] Node {step['id'][:8]} ({_get_host(want, step['at'])}), the primary for "
             f"{redis_slots.shown(step['slots'])} of {want['name']}, is gone or has lost its nodes.conf, and has no "
             "replica. Reassigning the slots abandons their keys, except those that a running node still holds.",
             "Bring the node back with its data directory, or reassign the slots and run playbooks/redis_restore.yml.",
@@ -148,7 +148,7 @@ STEP_HAZARDS = {
     ),
     "meet": Hazard(
         Effect.DESTROYS_DATA,
-        safeguard="No plan can be made while a joining node has conflicting keys or slots: members.refuse_foreign().",
+        safeguard="Planning fails if a joining node has conflicting keys or slots: members.validate_joining().",
     ),
     "replicate": Hazard(Effect.DESTROYS_DATA, _assess_replicate),
     "fail over": Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES, _assess_failover),

@@ -1,4 +1,4 @@
-"""What the nodes of a Redis Cluster say of it. Reads only."""
+"""Query the nodes of a Redis Cluster. Read-only."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ OVERHEAD = (
 
 
 def view(client, info=None) -> NodeView:
-    """Return what a node says, by two questions; `info` is its INFO, where that was asked already."""
+    """Return one node's view of the cluster. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
     lines = client.execute_command("CLUSTER", "NODES").splitlines()
     cluster = dict(line.split(":", 1) for line in client.execute_command("CLUSTER", "INFO").splitlines() if ":" in line)
@@ -62,7 +62,7 @@ def view(client, info=None) -> NodeView:
 
 
 class Nodes:
-    """Connections to the nodes of a cluster, each by its endpoint; one that was lost is made anew."""
+    """Connections to the nodes of a cluster, by endpoint. A failed connection is reopened on the next use."""
 
     def __init__(self, members: typing.Iterable[Node], passwords):
         self.members = list(members)
@@ -71,13 +71,13 @@ class Nodes:
         self._clients: dict[str, typing.Any] = {}
 
     def client(self, endpoint):
-        """Return the connection to a node. Raises ERRORS where it does not answer."""
+        """Return the shared connection to a node. Raises one of ERRORS if it is unreachable."""
         if endpoint not in self._clients:
             self._clients[endpoint] = self.connect(endpoint, redis_topology.TIMEOUT)
         return self._clients[endpoint]
 
     def connect(self, endpoint, seconds):
-        """Return a connection of its own, whose calls may take so long."""
+        """Return a new connection with a timeout of `seconds`."""
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.reach(address, port, self.passwords, seconds)
 
@@ -92,10 +92,10 @@ class Nodes:
             return {"answers": False, "why": str(error)}
 
     def observe(self) -> Have:
-        """Ask all nodes at once."""
+        """Query all nodes in parallel."""
         with ThreadPoolExecutor(max_workers=16) as pool:
             have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.view, self.hosts)))}
-        self._count(have)
+        self._count_unsettled_keys(have)
         return have
 
     def add_migration_details(self, have: Have) -> None:
@@ -111,11 +111,11 @@ class Nodes:
             counts = client.many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
 
-    def _count(self, have: Have):
-        """Let nodes say how many keys they have in slots that are in question: marked by a node, or nobody's."""
+    def _count_unsettled_keys(self, have: Have):
+        """Set each view's `held` to its key counts in open and unassigned slots."""
         views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
         missing = unserved(have)
-        # where nobody serves any, nobody has a key
+        # If no slot is assigned, the cluster is new and has no keys.
         slots = sorted(
             {mark["slot"] for each in views.values() for mark in each["open"]}
             | {*(missing if len(missing) < redis_slots.COUNT else [])}
@@ -151,14 +151,14 @@ def as_configured(want: Want, have: Have) -> Have:
 
 
 def blank(endpoint: str) -> NodeView:
-    """Return what a server says that has just been started for the first time; its id is not known yet."""
-    alone: Known = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
+    """Return the view of a newly started, empty node. Its endpoint stands in for the unknown ID."""
+    entry: Known = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
     return {
         "answers": True,
         "id": endpoint,
         "ok": False,
         "epoch": 0,
-        "knows": {endpoint: alone},
+        "knows": {endpoint: entry},
         "open": [],
         "keys": 0,
         "linked": False,

@@ -1,7 +1,7 @@
-"""Slots that somebody left half way: marked as on their way, or with keys at two nodes. Pure.
+"""Repair interrupted migrations: slots that are open or have keys on two nodes. Pure.
 
-A failover takes the marks of a primary with it (before Valkey 8 and Redis 8.4), the keys stay where they were. So what
-counts is who has keys, and who serves the slot by the latest claim.
+Before Valkey 8 and Redis 8.4, a failover discards a primary's open slot states, but not its keys. The plan is therefore
+based on where the keys are, and on the owner with the highest epoch.
 """
 
 from __future__ import annotations
@@ -12,27 +12,28 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape i
 
 
 def steps(want: Want, have: Have, now: Shape, chosen: list[str]) -> list[Step]:
-    """Return the steps that close them: on to who was to get a slot where that is to have some, else back."""
-    # what a replica has is its primary's
+    """Return the steps that complete each migration if its target is a chosen primary, or else roll it back."""
+    # Replicas only mirror their primaries.
     views = {view["id"]: view for view in answering(have).values() if not now.of.get(view["id"])}
     marked = {mark["slot"] for view in views.values() for mark in view["open"]}
-    # {(number of the phase, step, node, other node): slots}
+    # {(phase number, action, node ID, other node ID): slots}
     found: dict[tuple[int, str, str, str], list[int]] = {}
     for slot in sorted(marked | {slot for view in views.values() for slot in view.get("held", {})}):
         owner = now.owner[slot]
         if owner not in views:
-            # who does not answer is waited for
+            # Leave the slot until its owner is reachable.
             continue
         for name, view in views.items():
             if _mark(view, slot, "importing") not in (None, owner):
-                # it waits for one that has failed over, and until then the slot is nobody's there
+                # The node imports from a primary that has since failed over, and sees the slot as unassigned until it
+                # is closed.
                 found.setdefault((0, "close", name, owner), []).append(slot)
-        # where slots are to stay where they are, they go back
-        target = _target(slot, owner, views, chosen) if want["rebalance"] or owner not in chosen else None
+        # If rebalancing is disabled, roll the migration back.
+        target = _find_target(slot, owner, views, chosen) if want["rebalance"] or owner not in chosen else None
         closed = {owner, target} if target else set()
         for name, view in views.items():
             if view.get("held", {}).get(slot) and name not in (owner, target):
-                # that closes it at both
+                # This step also closes the slot on both nodes.
                 found.setdefault((1, "take back", name, owner), []).append(slot)
                 closed |= {name, owner}
         for name, view in views.items():
@@ -48,20 +49,20 @@ def steps(want: Want, have: Have, now: Shape, chosen: list[str]) -> list[Step]:
     ]
 
 
-def _target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
-    """Return who was to get the slot, where it is one that is to have slots.
+def _find_target(slot: int, owner: str, views: dict[str, NodeView], chosen: list[str]) -> str | None:
+    """Return the ID of the chosen primary to which the slot was being migrated, or None.
 
-    Whom the owner names and who waits for it; else who waits and has most of its keys; else whom the owner names.
+    Prefer the node on which both sides agree, then the importing node with the most keys, then the owner's target.
     """
-    waiting = {
+    importing = {
         name: view.get("held", {}).get(slot, 0)
         for name, view in views.items()
         if name != owner and name in chosen and _mark(view, slot, "importing")
     }
-    named = _mark(views[owner], slot, "migrating")
-    if waiting and named not in waiting:
-        return max(waiting, key=lambda name: waiting[name])
-    return named if named in chosen and named in views and named != owner else None
+    owner_target = _mark(views[owner], slot, "migrating")
+    if importing and owner_target not in importing:
+        return max(importing, key=lambda name: importing[name])
+    return owner_target if owner_target in chosen and owner_target in views and owner_target != owner else None
 
 
 def _mark(view: NodeView, slot: int, state: str) -> str | None:

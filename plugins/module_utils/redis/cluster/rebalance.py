@@ -1,4 +1,4 @@
-"""Even out what the primaries of a Redis Cluster hold: by slots, by keys or by memory."""
+"""Rebalance the primaries of a Redis Cluster by slot count, key count or memory."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape import answering, owners
 
 BY = ("slots", "keys", "memory")
-# Keys come and go meanwhile, and what a slot holds in memory is estimated: closer than this would never end.
+# Keys change during the migration and memory per slot is an estimate, so a tighter tolerance would never converge.
 TOLERANCE = 0.05
 MEBIBYTE = 1 << 20
 
 
 def served(have: Have) -> dict[str, list[int]]:
-    """Return {endpoint: the slots that it serves} of the primaries."""
+    """Return {endpoint: slots} for the primaries that own slots."""
     views = answering(have)
     serving = owners(views.values())
     found = {
@@ -27,33 +27,33 @@ def served(have: Have) -> dict[str, list[int]]:
 
 
 def weights(nodes: Nodes, have: Have, by: str) -> dict[int, float]:
-    """Return what each slot counts; in memory, as its node uses for so many keys: none is looked at."""
+    """Return {slot: weight}. Memory is estimated from the slot's key count and the node's average key size."""
     found: dict[int, float] = {}
     for endpoint, slots in served(have).items():
         if by == "slots":
             found.update(dict.fromkeys(slots, 1))
             continue
         view = have["nodes"][endpoint]
-        of_key = view["memory"] / max(1, view["keys"]) if by == "memory" else 1
+        key_weight = view["memory"] / max(1, view["keys"]) if by == "memory" else 1
         counts = nodes.client(endpoint).many([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
-        found.update({slot: int(count) * of_key for slot, count in zip(slots, counts)})
+        found.update({slot: int(count) * key_weight for slot, count in zip(slots, counts)})
     return found
 
 
 def steps(owned: typing.Mapping[str, list[int]], weight: typing.Mapping[int, float]) -> list[Step]:
-    """Return the moves after which each primary has its share; none where all have about that."""
+    """Return the migrations that equalize the primaries' weights, or [] if they are within TOLERANCE."""
     total = {endpoint: sum(weight[slot] for slot in slots) for endpoint, slots in owned.items()}
     share = sum(total.values()) / len(total)
     if max(total.values()) - share <= share * TOLERANCE:
         return []
-    # one that counts nothing would move for nothing
-    counting = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
-    found = redis_moves.balanced(counting, dict.fromkeys(owned, share), weight.__getitem__)
+    # Migrating a slot of weight 0 would not change the balance.
+    weighted = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
+    found = redis_moves.balanced(weighted, dict.fromkeys(owned, share), weight.__getitem__)
     return [{"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.ranges(move.slots)} for move in found]
 
 
 def holdings(have: Have, hosts) -> list[str]:
-    """Return what each primary holds, as sentences."""
+    """Return a message with the slot count, key count and memory usage of each primary."""
     return [
         f"[CLUSTER_SHARD_USAGE] {hosts[endpoint]} serves {len(slots)} slots with {have['nodes'][endpoint]['keys']} "
         f"keys, and uses {have['nodes'][endpoint]['memory'] // MEBIBYTE} MiB"

@@ -1,4 +1,4 @@
-"""What the views of the nodes mean together: who is a member, who serves which slot, who copies whom. Pure."""
+"""Merge the views of all nodes into one topology: members, slot owners and replicas. Pure."""
 
 from __future__ import annotations
 
@@ -11,28 +11,28 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 
 class Shape(typing.NamedTuple):
-    """A cluster as its nodes say together; a plan changes it as its steps would.
+    """The topology of a cluster. The planner updates it to simulate its steps.
 
-    Nodes are named by their ids. `owner` has the id that serves each slot, None where nobody does.
+    Nodes are identified by ID. `owner` has the owner of each slot, or None if the slot is unassigned.
     """
 
-    # {endpoint: id} and {id: endpoint} of what is declared or is to leave
+    # {endpoint: ID} and {ID: endpoint} of the declared and the leaving nodes
     ids: dict[str, str]
     endpoints: dict[str, str]
     owner: list[str | None]
-    # {id: id of its primary, '' for a primary}, of every member
+    # {ID: ID of its primary, or "" for a primary} of all members
     of: dict[str, str]
-    # members that others hold for lost
+    # members that their peers have marked as failed
     gone: set[str]
     # declared nodes that the others do not know yet
     apart: list[str]
-    # who knows of each member that is not declared: {id: endpoint}
+    # {ID: endpoint} of the members that are not in the inventory
     strangers: dict[str, str]
-    # members that cannot be told anything: `gone`, and those that do not answer here
-    silent: set[str]
+    # unreachable members: `gone`, and those that do not respond to this host
+    unreachable: set[str]
 
     def primaries(self) -> list[str]:
-        """Return those that serve slots, in the order of the inventory."""
+        """Return the IDs of the nodes that own slots, in inventory order."""
         serving = {*self.owner}
         return [name for name in [*self.endpoints, *self.strangers] if name in serving]
 
@@ -40,25 +40,25 @@ class Shape(typing.NamedTuple):
         return [slot for slot, owner in enumerate(self.owner) if owner == name]
 
     def replicas(self, name: str) -> list[str]:
-        """Return the replicas of a node that can be told something."""
-        return [each for each, primary in self.of.items() if primary == name and each not in self.silent]
+        """Return the IDs of a node's reachable replicas."""
+        return [each for each, primary in self.of.items() if primary == name and each not in self.unreachable]
 
-    def take_part(self, heir: str, name: str) -> None:
-        """Note that a replica takes over from its primary, which follows it then, as its other replicas do."""
+    def simulate_failover(self, successor: str, name: str) -> None:
+        """Simulate a failover from the primary `name`. It and its other replicas then replicate the successor."""
         for slot in self.served(name):
-            self.owner[slot] = heir
-        self.of.update(dict.fromkeys([name, *self.replicas(name)], heir))
-        self.of[heir] = ""
+            self.owner[slot] = successor
+        self.of.update(dict.fromkeys([name, *self.replicas(name)], successor))
+        self.of[successor] = ""
 
 
 class Stranger(typing.NamedTuple):
-    """A member that the inventory does not have."""
+    """A cluster member that is not in the inventory."""
 
     id: str
     endpoint: str
-    # whether the others hold it for failed
+    # whether its peers have marked it as failed
     lost: bool
-    # what it serves, as texts
+    # its slot ranges
     slots: list[str]
 
 
@@ -83,17 +83,17 @@ def shard_view(have: Have, endpoint: str) -> NodeView:
 
 
 def owners(views: typing.Iterable[NodeView]) -> list[str | None]:
-    """Return who serves each slot: of all claims the latest, as the servers decide it (by the config epoch)."""
+    """Return the owner's ID, or None, for each slot. As in Redis, the claim with the highest config epoch wins."""
     claims: dict[tuple[str, str], int] = {}
     views = list(views)
-    answers = {view["id"] for view in views}
+    reachable_ids = {view["id"] for view in views}
     for view in views:
         for name, known in view["knows"].items():
-            # who answers knows best what it serves; another may not have heard yet that it gave a slot up
-            for text in known["slots"] if name == view["id"] or name not in answers else []:
+            # Trust a reachable node about its own slots, because its peers may have stale information.
+            for text in known["slots"] if name == view["id"] or name not in reachable_ids else []:
                 claims[name, text] = max(known["epoch"], claims.get((name, text), -1))
     found: list[str | None] = [None] * redis_slots.COUNT
-    # the latest last; of two that are as late the one with the smaller id, which claims its slots anew
+    # Apply the highest epoch last. On a tie the smaller ID wins, because that node increments its epoch.
     for name, text in sorted(sorted(claims, reverse=True), key=lambda claim: claims[claim]):
         first, _sep, last = text.partition("-")
         found[int(first) : int(last or first) + 1] = [name] * (int(last or first) + 1 - int(first))
@@ -101,12 +101,12 @@ def owners(views: typing.Iterable[NodeView]) -> list[str | None]:
 
 
 def unserved(have: Have) -> list[int]:
-    """Return the slots that nobody serves."""
+    """Return the slots that have no owner."""
     return [slot for slot, owner in enumerate(owners(answering(have).values())) if owner is None]
 
 
 def shape(want: Want, have: Have, check_joining=True) -> Shape:
-    """Return what the nodes say together.
+    """Return the topology that the views describe together.
 
     With `check_joining`, raises Refused if a node belongs to another cluster or would lose keys by joining.
     """
@@ -115,45 +115,46 @@ def shape(want: Want, have: Have, check_joining=True) -> Shape:
     declared = {each["endpoint"] for each in want["nodes"]}
     redis_members.refuse_twins(views, hosts)
     members = redis_members.members(views)
-    # one that is to leave and is no member has left
+    # A leaving node that is no longer a member has already left.
     views = {endpoint: view for endpoint, view in views.items() if endpoint in declared or endpoint in members}
     owner = owners(views.values())
     if check_joining and len(members) < len(views):
-        theirs = owners(views[endpoint] for endpoint in members)
-        redis_members.refuse_foreign(want["name"], views, members, hosts, owner, theirs)
-    answers = {view["id"]: endpoint for endpoint, view in views.items()}
+        member_owners = owners(views[endpoint] for endpoint in members)
+        redis_members.refuse_foreign(want["name"], views, members, hosts, owner, member_owners)
+    reachable = {view["id"]: endpoint for endpoint, view in views.items()}
     known = redis_members.known(views[endpoint] for endpoint in members)
-    ids = {endpoint: name for name, endpoint in answers.items()}
+    ids = {endpoint: name for name, endpoint in reachable.items()}
     for endpoint in [each for each in hosts if each not in ids]:
-        # it goes by what the others say of its endpoint; who was there before it has no slots, or an earlier claim
-        there = [name for name, each in known.items() if each["endpoint"] == endpoint and name not in answers]
-        if there:
-            ids[endpoint] = max(there, key=lambda name: (known[name]["serves"], known[name]["epoch"]))
+        # Identify an unreachable node from its peers' tables. A previous node at that endpoint has no slots or an older
+        # epoch.
+        candidates = [name for name, each in known.items() if each["endpoint"] == endpoint and name not in reachable]
+        if candidates:
+            ids[endpoint] = max(candidates, key=lambda name: (known[name]["serves"], known[name]["epoch"]))
     of = {name: each["of"] for name, each in known.items()}
-    of.update({name: views[endpoint]["knows"][name]["of"] for name, endpoint in answers.items()})
-    gone = {name for name, each in known.items() if each["lost"] and name not in answers}
-    strangers = {name: each["endpoint"] for name, each in known.items() if name not in ids.values()}
-    # whose endpoint is another's now is gone
-    ghosts = {name for name, endpoint in strangers.items() if endpoint in ids}
+    of.update({name: views[endpoint]["knows"][name]["of"] for name, endpoint in reachable.items()})
+    gone = {name for name, each in known.items() if each["lost"] and name not in reachable}
+    unknown = {name: each["endpoint"] for name, each in known.items() if name not in ids.values()}
+    # A node whose endpoint now belongs to another node is gone.
+    replaced = {name for name, endpoint in unknown.items() if endpoint in ids}
     return Shape(
         ids,
         {name: endpoint for endpoint, name in ids.items()},
         owner,
         of,
         gone,
-        _apart(views, members),
-        strangers,
-        gone | ghosts | ({*ids.values()} - {*answers}),
+        _find_unjoined(views, members),
+        unknown,
+        gone | replaced | ({*ids.values()} - {*reachable}),
     )
 
 
 def strangers(want: Want, have: Have) -> list[Stranger]:
-    """Return the members that nobody declared, and that nothing is to be done about. Raises nothing."""
+    """Return the members that are not in the inventory and that the plan leaves alone. Never raises Refused."""
     views = answering(have)
     expected = {each["endpoint"] for each in [*want["nodes"], *want["leaving"]]}
     known = redis_members.known(views[endpoint] for endpoint in redis_members.members(views))
     serving = owners(views.values())
-    answers = {view["id"] for view in views.values()}
+    reachable_ids = {view["id"] for view in views.values()}
     return [
         Stranger(
             name,
@@ -162,23 +163,23 @@ def strangers(want: Want, have: Have) -> list[Stranger]:
             redis_slots.ranges(slot for slot, owner in enumerate(serving) if owner == name),
         )
         for name, each in known.items()
-        # one that is new does not know its own address
-        if name not in answers and each["endpoint"] not in expected and not is_addressless(each["endpoint"])
+        # Match by ID as well, because a new node does not know its own address.
+        if name not in reachable_ids and each["endpoint"] not in expected and not is_addressless(each["endpoint"])
     ]
 
 
 def is_addressless(endpoint: str) -> bool:
-    """Whether nobody knows where a member is: its address was another one's since."""
+    """Whether a member has no address, which happens when another node takes over its endpoint."""
     return endpoint.endswith(" 0")
 
 
-def _apart(views: dict[str, NodeView], members: list[str]) -> list[str]:
-    """Return the nodes that one of the members does not know or looks for at an old address, or that lack a member."""
-    theirs = {views[endpoint]["id"] for endpoint in members}
+def _find_unjoined(views: dict[str, NodeView], members: list[str]) -> list[str]:
+    """Return the nodes that need CLUSTER MEET: a member lacks them or has their old address, or they lack a member."""
+    member_ids = {views[endpoint]["id"] for endpoint in members}
     return [
         endpoint
         for endpoint, view in views.items()
-        if not theirs <= set(view["knows"])
+        if not member_ids <= set(view["knows"])
         or not all(view["id"] in views[each]["knows"] for each in members)
         or any(_has_old_address(views[each]["knows"][view["id"]], endpoint) for each in members)
     ]

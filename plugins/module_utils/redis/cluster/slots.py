@@ -1,4 +1,4 @@
-"""Hash slots: that of a key, and slots as the server writes them: "0-5460" and "7000". Pure."""
+"""Compute hash slots, and convert between slots and range strings such as "0-5460" or "7000". Pure."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ COUNT = 16384
 
 
 def of_key(key: bytes) -> int:
-    """Return the slot of a key. Where it has braces with something between them, that alone counts: its hash tag.
+    """Return the slot of a key. If the key has a non-empty hash tag in braces, only the tag is hashed.
 
     https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#hash-tags
     """
@@ -18,12 +18,12 @@ def of_key(key: bytes) -> int:
         end = key.find(b"}", begin)
         if end > begin + 1:
             key = key[begin + 1 : end]
-    # the CRC16 of XMODEM
+    # CRC-16/XMODEM
     return binascii.crc_hqx(key, 0) % COUNT
 
 
 def expanded(ranges: typing.Iterable[str]) -> list[int]:
-    """Return the slots of texts such as "0-5460"."""
+    """Return the slots in ranges such as "0-5460"."""
     found: list[int] = []
     for text in ranges:
         first, _sep, last = str(text).partition("-")
@@ -32,7 +32,7 @@ def expanded(ranges: typing.Iterable[str]) -> list[int]:
 
 
 def ranges(slots: typing.Iterable[int]) -> list[str]:
-    """Return slots as texts, those that follow one another as one."""
+    """Return sorted range strings, with consecutive slots merged."""
     found: list[list[int]] = []
     for slot in sorted(set(slots)):
         if found and found[-1][1] == slot - 1:
@@ -43,13 +43,13 @@ def ranges(slots: typing.Iterable[int]) -> list[str]:
 
 
 def bounds(texts: typing.Iterable[str]) -> list[str]:
-    """Return ranges as commands take them: the first and the last slot of each."""
+    """Return the first and last slot of each range as a flat list of command arguments."""
     pairs = [text.partition("-")[::2] for text in texts]
     return [word for first, last in pairs for word in (first, last or first)]
 
 
 def shown(texts: list[str], most=4) -> str:
-    """Return ranges as an operator reads them, with how many slots they are."""
+    """Format ranges for a message, for example "3 slots (1-2, 7)". At most `most` ranges are listed."""
     count = len(expanded(texts))
-    more = f" and {len(texts) - most} ranges more" if len(texts) > most else ""
+    more = f" and {len(texts) - most} more ranges" if len(texts) > most else ""
     return f"{count} slot{'s' if count != 1 else ''} ({', '.join(texts[:most])}{more})"

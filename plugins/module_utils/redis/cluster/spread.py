@@ -1,4 +1,4 @@
-"""Primaries that failovers have brought together on one machine: with half of them gone nobody fails over. Pure."""
+"""Spread primaries over machines after failovers. Losing half of the primaries prevents any failover. Pure."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.shape i
 
 
 def steps(have: Have, now: Shape, nodes: list[Member], chosen: list[str]) -> list[Step]:
-    """Return the failovers after which no machine has half of the primaries, as far as replicas elsewhere allow it."""
+    """Return the failovers after which no machine hosts half of the primaries, as far as the replicas allow."""
     machines = {now.ids[each["endpoint"]]: each["machine"] for each in nodes}
     linked = {view["id"] for view in answering(have).values() if view["linked"]}
     primaries = [name for name in chosen if name in machines]
@@ -20,15 +20,15 @@ def steps(have: Have, now: Shape, nodes: list[Member], chosen: list[str]) -> lis
         if 2 * most < len(primaries) or most < 2:
             return found
         pairs = [
-            (heir, name)
+            (successor, name)
             for name in primaries
             if machines[name] == machine
-            for heir in now.replicas(name)
-            if heir in linked and heir in machines and counts[machines[heir]] + 1 < most
+            for successor in now.replicas(name)
+            if successor in linked and successor in machines and counts[machines[successor]] + 1 < most
         ]
         if not pairs:
             return found
-        heir, name = min(pairs, key=lambda pair: counts[machines[pair[0]]])
-        found.append({"do": "fail over", "at": now.endpoints[heir], "of": now.endpoints[name]})
-        now.take_part(heir, name)
-        primaries[primaries.index(name)] = heir
+        successor, name = min(pairs, key=lambda pair: counts[machines[pair[0]]])
+        found.append({"do": "fail over", "at": now.endpoints[successor], "of": now.endpoints[name]})
+        now.simulate_failover(successor, name)
+        primaries[primaries.index(name)] = successor

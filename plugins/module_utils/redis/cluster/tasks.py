@@ -1,4 +1,4 @@
-"""What servers that move slots by themselves say of it: Redis since 8.4, https://redis.io/commands/cluster-migration."""
+"""Query and control atomic slot migration tasks (Redis 8.4 and later): https://redis.io/commands/cluster-migration."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ STATUS = ("CLUSTER", "MIGRATION", "STATUS", "ALL")
 
 
 class Task(typing.NamedTuple):
-    """Slots that a node gets from another one, or gives; `state` is "none" until it begins."""
+    """A migration task. `state` is "none" until the task starts."""
 
     slots: list[int]
     source: str
-    gets: bool
+    is_import: bool
     state: str
     error: str
 
-    def runs(self) -> bool:
-        """Whether it goes on without us; one that failed is tried again by the server."""
-        return self.gets and self.state not in ENDED
+    def is_active_import(self) -> bool:
+        """Whether this is an active import. The server retries a failed task automatically."""
+        return self.is_import and self.state not in ENDED
 
 
 def parsed(reply) -> Task | None:
-    """Return the latest task of a reply to STATUS; a node has one at a time."""
+    """Return the latest task in a reply to STATUS, or None. A node runs one task at a time."""
     if not reply:
         return None
     found = connection.pairs(reply[0])
@@ -42,24 +42,24 @@ def latest(client) -> Task | None:
 
 
 def has(client) -> bool:
-    """Whether a server moves slots by itself."""
+    """Whether the server supports atomic slot migration."""
     return any(client.execute_command("COMMAND", "INFO", "cluster|migration"))
 
 
 def getting(client) -> Task | None:
-    """Return the task by which a node is just getting slots."""
+    """Return the node's active import task, or None."""
     found = latest(client) if has(client) else None
-    return found if found and found.runs() else None
+    return found if found and found.is_active_import() else None
 
 
 def marks(client) -> list[OpenSlot]:
-    """Return the mark that a node would have if somebody moved the last one of the slots that it is just getting."""
+    """Represent an active import as an open slot: its last slot, in the importing state."""
     found = getting(client)
     return [OpenSlot(slot=found.slots[-1], state="importing", node=found.source)] if found else []
 
 
 def cancel(client) -> None:
-    """End what a node is just getting: the slots stay where they are, with their keys."""
+    """Cancel an active import. The slots and their keys stay on the source."""
     if getting(client):
         client.execute_command("CLUSTER", "MIGRATION", "CANCEL", "ALL")
 
@@ -74,9 +74,9 @@ def check_deadline(task: Task, began: float) -> None:
 
 
 def follow(client) -> bool:
-    """Wait for what a node is just getting, which a run began that was killed; return whether there was something."""
+    """Wait for an import that an interrupted run has started. Return whether there was one."""
     found, began = getting(client), time.monotonic()
-    while found and found.runs() and found.state != "failed":
+    while found and found.is_active_import() and found.state != "failed":
         check_deadline(found, began)
         time.sleep(0.1)
         found = latest(client)

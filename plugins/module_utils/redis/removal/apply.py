@@ -1,4 +1,4 @@
-"""One step of a removal."""
+"""Apply the steps of a removal."""
 
 import contextlib
 import os
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe
 
 
 def apply(want: Want, step: Step) -> None:
-    """Take one step. A file that is to go may be gone: a server writes no snapshot of nothing."""
+    """Apply one step. Missing files are ignored: an empty server may not have written a snapshot."""
     if step["do"] == "save":
         redis_server.save(connect(want))
         return
@@ -21,16 +21,16 @@ def apply(want: Want, step: Step) -> None:
 
 
 def _apply(step: Step) -> None:
-    do, what = step["do"], step["what"]
+    do, target = step["do"], step["what"]
     if do in ("stop", "disable"):
-        systemd.do(do, what)
+        systemd.do(do, target)
     elif do == "reload units":
         systemd.do("daemon-reload")
     elif do == "set aside":
-        if os.path.lexists(what) and os.path.lexists(what + ".removed"):
-            os.rename(what + ".removed", f"{what}.removed-before-{time.time_ns()}")
-        os.replace(what, what + ".removed")
-    elif os.path.isdir(what):
-        shutil.rmtree(what)
+        if os.path.lexists(target) and os.path.lexists(target + ".removed"):
+            os.rename(target + ".removed", f"{target}.removed-before-{time.time_ns()}")
+        os.replace(target, target + ".removed")
+    elif os.path.isdir(target):
+        shutil.rmtree(target)
     else:
-        os.unlink(what)
+        os.unlink(target)

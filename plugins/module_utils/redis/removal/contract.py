@@ -1,4 +1,4 @@
-"""What is wanted of a server that leaves its machine, what there is of it, and what is done about it."""
+"""Types for the request, the observed state and the steps of a removal."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Have(typing.TypedDict):
     files: list[str]
     data: list[str]
     decision: Decision | None
-    # slots that it serves as a node of a cluster, None where it does not say; its part of that is of no use without it
+    # a cluster node's slot ranges (None if it does not respond), and the path of its nodes.conf
     serves: list[str] | None
     membership: list[str]
     monitors: list[str]

@@ -1,4 +1,4 @@
-"""What there is of a server that is to leave its machine, and who is primary of its deployment. Reads only."""
+"""Observe a server that is to be removed, and the primary of its deployment. Read-only."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
 
 def observe(want: Want) -> Have:
-    """Return what there is of it on this machine, and who is primary of its deployment."""
+    """Return the server's unit, files and data, and the state of its primary."""
     conf = _read_conf(want)
     unit = systemd.observe(want["unit"])
     if want["deployment"] and unit["active"] == "active":
-        _refuse_between_steps(want["deployment"], conf)
+        _refuse_during_tls_migration(want["deployment"], conf)
     state = _observe_state(want) if want["data_dir"] and unit["active"] == "active" else None
     have: Have = {
         "unit": unit,
@@ -46,7 +46,7 @@ def observe(want: Want) -> Have:
         have["stored"] = data_files.observe({**settings, "dir": want["data_dir"]}, count_keys=True)
     passwords = [want["password"], redis_conf.value(conf, "requirepass")]
     if want["deployment"] and modes.of_deployment(want["deployment"]).has_slots:
-        view = Nodes([_itself(want["deployment"])], passwords).view(want["deployment"]["me"])
+        view = Nodes([_build_own_node(want["deployment"])], passwords).view(want["deployment"]["me"])
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
         path = os.path.join(want["data_dir"], redis_conf.value(conf, "cluster-config-file", "nodes.conf"))
         have["membership"] = [path] if os.path.exists(path) else []
@@ -100,48 +100,48 @@ def _observe_shard_primary(deployment, passwords, own_id) -> NodeState | None:
     return NO_PRIMARY if primaries else None
 
 
-def _refuse_between_steps(deployment: Deployment, conf):
-    """Raise Refused where the server speaks otherwise than its inventory says: the others would be asked in vain."""
+def _refuse_during_tls_migration(deployment: Deployment, conf):
+    """Raise Refused during a TLS migration, when the inventory's ports may not reach the other members."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
     present = redis_tls.level({name: redis_conf.value(conf, name, "0") for name in names} if conf else {})
     if present and present != deployment.get("tls", present):
         raise Refused(
-            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is on its way (it is {present}, and is to "
-            f"be {deployment['tls']}). Nothing was removed; run playbooks/redis.yml until it says no more of that, "
-            "then this again."
+            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from {present} to "
+            f"{deployment['tls']}. Nothing was removed. Run playbooks/redis.yml until the migration is complete, then "
+            "rerun the removal."
         )
 
 
 def _look(deployment: Deployment, passwords, sentinel_password):
-    """This instance is asked like the others: that it stays no more does not make another one primary."""
-    whole: Deployment = {**deployment, "me": None, "nodes": [*deployment["nodes"], _itself(deployment)]}
+    """Query the deployment including the leaving instance, which may still be the primary."""
+    whole: Deployment = {**deployment, "me": None, "nodes": [*deployment["nodes"], _build_own_node(deployment)]}
     return redis_topology.view(whole, passwords, sentinel_password)
 
 
 def let_stop(want: Want) -> None:
-    """Wait until an instance that leaves others behind can be ended, if it answers."""
+    """Wait until a reachable instance of a remaining deployment can be stopped."""
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
             redis_server.let_stop(connect(want))
 
 
-def _itself(deployment: Deployment) -> Node:
+def _build_own_node(deployment: Deployment) -> Node:
     address, port = str(deployment["me"]).split(" ")
     return {"host": "this instance", "address": address, "port": int(port)}
 
 
 def data(folder, text, runs):
-    """Return the files of data of an instance; other instances may have theirs below the same folder.
+    """Return the paths of an instance's data files. Other instances may use subdirectories of the same directory.
 
-    One that runs has its snapshot among them: the shutdown or the removal may still write it.
+    For a running instance, the snapshot is always included, because the shutdown or the removal may still write it.
     """
-    usual_names = {
+    default_names = {
         "dbfilename": "dump.rdb",
         "appenddirname": "appendonlydir",
         "appendfilename": "appendonly.aof",
         "cluster-config-file": "nodes.conf",
     }
-    names = {name: redis_conf.value(text, name, usual) for name, usual in usual_names.items()}
+    names = {name: redis_conf.value(text, name, default) for name, default in default_names.items()}
     found = {path for pattern in names.values() for path in glob.glob(os.path.join(folder, pattern))}
     if runs:
         found.add(os.path.join(folder, names["dbfilename"]))

@@ -1,4 +1,4 @@
-"""How a server is taken off its machine. Pure: `have` is what observe() returns, `want` are the module's options."""
+"""Plan the removal of a server. Pure: `want` contains the module options, and `have` is the result of observe()."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
@@ -9,7 +9,7 @@ ACTIONS = {
     "save": "[REDIS_SAVE_SNAPSHOT] save a snapshot of",
     "stop": "[UNIT_STOP] stop",
     "disable": "[UNIT_DISABLE] disable",
-    "set aside": "[FILE_RENAME] set aside",
+    "set aside": "[FILE_RENAME] append .removed to the name of",
     "delete": "[FILE_REMOVE] delete",
     "reload units": "[UNIT_DAEMON_RELOAD] reload units",
 }
@@ -20,22 +20,22 @@ def plan(want: Want, have: Have) -> list[Step]:
     decision = have["decision"]
     if decision and have["unit"]["active"] == "active":
         if not decision.settled:
-            raise Refused(f"{decision.why}. Nothing was removed; run again when that has ended.")
+            raise Refused(f"{decision.why}. Nothing was removed; rerun once this is resolved.")
         if decision.primary == want["deployment"]["me"]:
             name = want["deployment"]["name"]
             raise Refused(
-                f"[REDIS_REMOVAL_IS_PRIMARY] It is the primary of {name}. Make another one primary first: "
+                f"[REDIS_REMOVAL_IS_PRIMARY] This instance is the primary of {name}. Switch over first: "
                 f"ansible-playbook playbooks/redis_failover.yml -e redis_failover={name}"
             )
     if have["serves"] is None and have["unit"]["active"] == "active":
         raise Refused(
-            f"[CLUSTER_NODE_SLOTS_UNKNOWN] It runs and does not say what it serves of {want['deployment']['name']}: "
-            "it may still load its data. Nothing was removed; run again when it answers."
+            f"[CLUSTER_NODE_SLOTS_UNKNOWN] This node of {want['deployment']['name']} is running but does not report "
+            "its slots; it may still be loading its data. Nothing was removed; rerun when it responds."
         )
     if have["serves"]:
         raise Refused(
-            f"[CLUSTER_NODE_HAS_SLOTS] It serves {redis_slots.shown(have['serves'])} of {want['deployment']['name']}. "
-            "Nothing was removed; run again, which moves them first."
+            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {redis_slots.shown(have['serves'])} of "
+            f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first."
         )
     steps: list[Step] = []
     is_unique = bool(describe_unique_data(have))

@@ -1,4 +1,4 @@
-"""Take the steps of a restore. What was changed is put back where a step fails before the data is another."""
+"""Apply the steps of a restore. If a step fails before the data is replaced, all changes are rolled back."""
 
 from __future__ import annotations
 
@@ -33,33 +33,33 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server 
 )
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
-# Seconds: a transfer that does not move for so long has ended; what a large data set takes in all.
+# Timeouts in seconds: for a transfer without progress, for the whole transfer, and for a single command.
 STALLED, ALL, PATIENT = 120, 6 * 3600, 120
-# Values that are compared; a larger one would keep the server busy for longer than anybody should notice.
+# The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
 SAMPLES, LARGEST = 200, 1 << 20
 
 
 class Restore:
-    """A restore at work: `programs` are the units of the backups, `report` gets each step that was taken."""
+    """Applies the steps of a restore. `programs` runs the backup units, and `report` receives each step's message."""
 
     def __init__(self, servers, programs, want: Want, have: Have, report):
         self.servers, self.programs, self.want, self.have, self.report = servers, programs, want, have, report
         self.me = want["deployment"]["me"] or ""
         self.way_back = (have["journal"] or {}).get("way_back", "")
         self.source: typing.Any = None
-        # one that has begun may have replaced the data
+        # An interrupted restore may already have replaced the data.
         self._loaded = have["journal"] is not None
         self._undo: list = []
         self._clients: dict = {}
         self._had: dict = {}
 
     def take(self, steps, check_keys=None):
-        """Take all of them; raises Failed with what is left where one fails.
+        """Apply all steps. On an error, raises Failed with a description of the resulting state.
 
         `check_keys` receives the key count of the fetched backup before anything changes, and may raise LosesData.
         """
         self._check_keys = check_keys
-        self._undo_killed()
+        self._register_leftovers()
         try:
             for step in steps:
                 self.step = step
@@ -68,62 +68,65 @@ class Restore:
         except LosesData:
             raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
-            raise self._failed(with_default("[RESTORE_FAILED]", error)) from error
+            raise self._handle_failure(with_default("[RESTORE_FAILED]", error)) from error
         finally:
             if self.source:
                 self.source.__exit__()
-            self._clear()
+            self._remove_temporary_files()
 
-    def _undo_killed(self):
-        """Have what a run that was killed before it saved has left put back too, where this one fails."""
-        closed = int(self.have["settings"][REPLICAS])
-        if closed >= MARK:
-            self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, closed % MARK))
+    def _register_leftovers(self):
+        """Register undo actions for the settings that an interrupted run has left behind."""
+        min_replicas = int(self.have["settings"][REPLICAS])
+        if min_replicas >= MARK:
+            self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, min_replicas % MARK))
         for endpoint, patience in self.have["patience"].items():
             if patience and patience >= PATIENCE:
                 self._undo.append(functools.partial(self._set_patience, endpoint, patience % PATIENCE))
 
-    def _failed(self, error):
+    def _handle_failure(self, error):
         host = self.servers.hosts[self.me]
         if self.step["do"] in ("open", "release"):
             return Failed(
-                f"{error}. [RESTORE_CLEANUP_INCOMPLETE] The backup is restored; run playbooks/redis.yml, "
-                "which sets back what is left"
+                f"{error}. [RESTORE_CLEANUP_INCOMPLETE] The backup was restored. Run playbooks/redis.yml to reset the "
+                "temporary settings"
             )
         if self._loaded:
-            back = f" The data of before is backup {self.way_back}." if self.way_back else ""
+            hint = f" The previous data is in backup {self.way_back}." if self.way_back else ""
             return Failed(
-                f"{error}. [RESTORE_INCOMPLETE] {host} takes no writes, and no Sentinel fails over: "
-                f"run this again, which goes on.{back}"
+                f"{error}. [RESTORE_INCOMPLETE] {host} rejects writes, and Sentinel failover is suspended. Rerun to "
+                f"resume the restore.{hint}"
             )
-        left = self._put_back()
-        if left:
-            return Failed(f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but: {'; '.join(left)}")
-        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all is as it was")
+        failures = self._roll_back()
+        if failures:
+            return Failed(
+                f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, and the rollback failed: "
+                f"{'; '.join(failures)}"
+            )
+        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all changes were rolled back")
 
-    def _put_back(self):
-        left = []
+    def _roll_back(self):
+        failures = []
         for undo in reversed(self._undo):
             try:
                 undo()
             except ERRORS as error:
-                left.append(str(error))
-        if not left:
+                failures.append(str(error))
+        if not failures:
             restore_observe.forget(self.programs.state)
-        return left
+        return failures
 
     def _client(self, endpoint):
-        """Return a connection that is patient: a server that drops a large data set answers nobody meanwhile."""
+        """Return a connection with a long timeout. A server is unresponsive while it flushes a large data set."""
         if endpoint not in self._clients:
             self._clients[endpoint] = self.servers.connect(endpoint, PATIENT)
         return self._clients[endpoint]
 
-    # -- before anything is touched
+    # -- Preparation
 
     def fetch(self, _step):
         path = self.want["snapshot"].get("path")
         if not path:
-            found = self.programs.run("fetch", {**self._meant(), "source": self.want["source"]})
+            found = self.programs.run("fetch", {**self._build_selector(), "source": self.want["source"]})
             path = os.path.join(found["folder"], DUMP)
         folder = f"{self.programs.state}.restore"
         shutil.rmtree(folder, ignore_errors=True)
@@ -139,20 +142,20 @@ class Restore:
         memory = int(self.source.client.info("memory")["used_memory_dataset"])
         fits(self.have, {"memory": memory, "databases": max(keyspace(self.source.client), default=0) + 1})
 
-    def _meant(self):
+    def _build_selector(self):
         snapshot = self.want["snapshot"]
         return {"from": snapshot["id"], "moment": snapshot.get("moment")}
 
-    def _clear(self):
+    def _remove_temporary_files(self):
         for path in (os.path.join(self.programs.state, "restore"), f"{self.programs.state}.restore"):
             shutil.rmtree(path, ignore_errors=True)
 
-    # -- nobody acts but we
+    # -- Suspending failover and writes
 
     def hold(self, step):
-        was = self.have["patience"][step["endpoint"]] or 0
-        self._undo.append(lambda: self._set_patience(step["endpoint"], was))
-        self._set_patience(step["endpoint"], was + PATIENCE)
+        original = self.have["patience"][step["endpoint"]] or 0
+        self._undo.append(lambda: self._set_patience(step["endpoint"], original))
+        self._set_patience(step["endpoint"], original + PATIENCE)
 
     def release(self, step):
         self._set_patience(step["endpoint"], step["to"])
@@ -164,66 +167,72 @@ class Restore:
         self.servers.sentinel(endpoint, "SET", name, "down-after-milliseconds", value)
 
     def close(self, step):
-        was = self.have["settings"][REPLICAS]
-        self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, was))
-        if int(self.have["settings"][LAG]) == 0:  # which would switch the rule off
+        original = self.have["settings"][REPLICAS]
+        self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, original))
+        if int(self.have["settings"][LAG]) == 0:  # A lag of 0 disables min-replicas-to-write.
             raise Refused(
-                f"[RESTORE_CANNOT_BLOCK_WRITES] {LAG} is 0, and writes could not be refused; write another one"
+                f"[RESTORE_CANNOT_BLOCK_WRITES] Cannot block writes because {LAG} is 0; set it to a positive value"
             )
         self.servers.command(self.me, "CONFIG", "SET", REPLICAS, step["to"])
 
     def open(self, step):
-        # from here on there is new data, for which the way back of another run would be none
+        # New writes follow, so a later restore must take its own rollback backup.
         restore_observe.forget(self.programs.state)
-        # a server that changed its part may have written the value into its file
+        # A role change may have written the temporary value to redis.conf.
         self.servers.together(self.me, ["CONFIG", "SET", REPLICAS, step["to"]], ["CONFIG", "REWRITE"])
 
-    # -- the data
+    # -- Replacing the data
 
     def save(self, _step):
         client = self._client(self.me)
         if has_data(client):
-            saved = self._saved(client)
+            saved = self._back_up_current_data(client)
             self.way_back = self.way_back or saved
-            self.report(f"[RESTORE_ROLLBACK_POINT] the way back: -e redis_restore_from={saved}")
+            self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use -e redis_restore_from={saved}")
         restore_observe.write(self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back})
 
-    def _saved(self, client):
-        """Have the server write its data, put it into the repository, and return the id of that backup."""
+    def _back_up_current_data(self, client):
+        """Back up the server's current data to the repository, and return the backup ID."""
         settings = self.have["settings"]
         path = os.path.join(settings["dir"], settings["dbfilename"])
-        was_there = os.path.exists(path)
+        existed = os.path.exists(path)
         redis_server.save(client)
         self.programs.copy(path, f"copy/{DUMP}")
-        if not was_there and not settings.get("save"):
-            os.unlink(path)  # a server that keeps nothing would read it at its next start
+        if not existed and not settings.get("save"):
+            os.unlink(path)  # A server without persistence would load this file at its next start.
         return self.programs.run("store")["id"]
 
     def load(self, _step):
         client, source = self._client(self.me), self.source.client
-        before = _identity(client)
-        # also where its answer is lost
+        original_id = _read_replication_id(client)
+        # Register the undo action first, in case the command succeeds but its reply is lost.
         self._undo.append(lambda: self.servers.command(self.me, "REPLICAOF", "NO", "ONE"))
         client.execute_command("REPLICAOF", ADDRESS, self.source.link)
-        moved, last, until = time.monotonic(), None, time.monotonic() + ALL
+        last_progress_time, last_progress, deadline = time.monotonic(), None, time.monotonic() + ALL
         while True:
             state = client.info()
             if state["role"] != "slave" or state.get("master_port") != self.source.link:
                 raise Failed(
-                    f"[RESTORE_ROLE_CHANGED] {self.servers.hosts[self.me]} was restarted, "
-                    "or somebody else changed its part"
+                    f"[RESTORE_ROLE_CHANGED] {self.servers.hosts[self.me]} was restarted, or another client changed "
+                    "its role"
                 )
-            # until the server drops what it had, it can go back to it
-            self._loaded = self._loaded or bool(int(state.get("loading", 0))) or state["master_replid"] != before
-            # a server whose backup is that of one without replicas gets another identity from its first one
-            if state["master_link_status"] == "up" and state["master_replid"] == _identity(source):
+            # A rollback is possible until the server flushes its data.
+            self._loaded = self._loaded or bool(int(state.get("loading", 0))) or state["master_replid"] != original_id
+            # Read the source's replication ID each time: it can change when the first replica connects.
+            if state["master_link_status"] == "up" and state["master_replid"] == _read_replication_id(source):
                 break
-            now = (state.get("master_sync_read_bytes"), state.get("loading_loaded_bytes"), state["master_link_status"])
-            moved, last = (time.monotonic(), now) if now != last else (moved, last)
-            if time.monotonic() - moved > STALLED or time.monotonic() > until:
+            progress = (
+                state.get("master_sync_read_bytes"),
+                state.get("loading_loaded_bytes"),
+                state["master_link_status"],
+            )
+            last_progress_time, last_progress = (
+                (time.monotonic(), progress) if progress != last_progress else (last_progress_time, last_progress)
+            )
+            if time.monotonic() - last_progress_time > STALLED or time.monotonic() > deadline:
                 raise Failed(
-                    f"[RESTORE_LOAD_STALLED] {self.servers.hosts[self.me]} does not get on with loading the "
-                    "backup; see its log"
+                    f"[RESTORE_LOAD_STALLED] {self.servers.hosts[self.me]} is making no progress loading the backup; "
+                    "see its log"
                 )
             time.sleep(0.05)
         self._loaded = True
@@ -237,13 +246,15 @@ class Restore:
 
     def compare(self, _step):
         for endpoint, host in self.servers.hosts.items():
-            has = keyspace(self._client(endpoint))
-            for name in {*(f"db{number}" for number in has), *self._had}:
-                of_backup, number = self._had.get(name, {"keys": 0, "expires": 0}), int(name[2:])
-                # keys expire meanwhile, at each server when it looks at them
-                lacks = of_backup["keys"] - has.get(number, 0)
-                if not 0 <= lacks <= of_backup["expires"]:
-                    counts = f"{has.get(number, 0)} keys in database {number}, and the backup has {of_backup['keys']}"
+            key_counts = keyspace(self._client(endpoint))
+            for name in {*(f"db{number}" for number in key_counts), *self._had}:
+                expected, number = self._had.get(name, {"keys": 0, "expires": 0}), int(name[2:])
+                # Keys with a TTL may have expired, at different times on each server.
+                missing = expected["keys"] - key_counts.get(number, 0)
+                if not 0 <= missing <= expected["expires"]:
+                    counts = (
+                        f"{key_counts.get(number, 0)} keys in database {number}, but the backup has {expected['keys']}"
+                    )
                     raise Failed(f"[RESTORE_KEY_COUNT_MISMATCH] {host} has {counts}")
         self._compare_values()
 
@@ -261,12 +272,12 @@ class Restore:
                 one, other = (value.digest(each.execute_command, key) for each in (source, client))
                 if one != other and one and value.digest(source.execute_command, key) == one:
                     raise Failed(
-                        f"[RESTORE_VALUE_MISMATCH] {key} in database {number} is another value than that of the backup"
+                        f"[RESTORE_VALUE_MISMATCH] the value of {key} in database {number} differs from the backup"
                     )
             for each in (client, source):
                 each.execute_command("SELECT", 0)
 
 
-def _identity(client):
+def _read_replication_id(client):
     """Return what tells the data of a server from that of any other."""
     return client.info("replication")["master_replid"]

@@ -1,4 +1,4 @@
-"""What is wanted of a restore, what its servers are, and what is done about it."""
+"""Types for the request, the observed state and the steps of a restore."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ class Want(typing.TypedDict):
     deployment: Deployment
     # the backup, {id, at, keys, bytes, redis, shrunk}; `path` is its RDB file if it comes from another member
     snapshot: dict[str, typing.Any]
-    # regular expressions of keys: what is restored of them, and what is left out; all where both are empty
+    # regular expressions of the keys to include and to exclude; if both are empty, all keys are restored
     only: list[str]
     without: list[str]
-    # a repository of another deployment, with its secrets; None is its own
+    # another deployment's repository, including its secrets; None for the deployment's own
     source: dict[str, typing.Any] | None
     confirm: list[str]
 
 
 class Journal(typing.TypedDict, total=False):
-    """What a restore that has begun remembers on the disk of the primary's machine."""
+    """The state of a restore in progress, stored on the primary's host."""
 
     snapshot: str
-    # the backup of what was there before; '' where there was nothing
+    # the ID of the backup of the previous data; "" if the server was empty
     way_back: str
 
 
@@ -33,9 +33,9 @@ class Have(View):
     why: str
     # settings of the instance on this machine
     settings: dict[str, str]
-    # {endpoint of a Sentinel: its down-after-milliseconds}, None where it does not watch the deployment
+    # {Sentinel endpoint: down-after-milliseconds}, None if it does not monitor the deployment
     patience: dict[str, int | None]
-    # None where none has begun
+    # None unless a restore is in progress
     journal: Journal | None
 
 

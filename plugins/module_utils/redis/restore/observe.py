@@ -1,4 +1,4 @@
-"""The servers of a deployment as a restore needs them, and what one that has begun remembers."""
+"""Observe a deployment for a restore, and read and write the restore journal."""
 
 import json
 import os
@@ -11,20 +11,20 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Journal
 
 JOURNAL = "journal.json"
-# A Sentinel asks a primary for its part every 10 s.
+# Sentinel refreshes a primary's role every 10 s.
 SEEN_SECONDS = 30
 
 
 def observe(servers, me, state, seconds=30) -> Have:
-    """Return what there is; `servers` are those of a switchover, `state` the folder of the instance's backups."""
+    """Return the current state. `servers` is a switchover Servers object, and `state` is the backup state directory."""
     seen, decision = redis_topology.settle(servers.look, servers.deployment, seconds)
-    mine = seen["nodes"][me]
+    local = seen["nodes"][me]
     return {
         **seen,
         "primary": decision.primary,
         "settled": decision.settled,
         "why": decision.why,
-        "settings": redis_server.running(servers.connect(me, redis_topology.TIMEOUT)) if mine["answers"] else {},
+        "settings": redis_server.running(servers.connect(me, redis_topology.TIMEOUT)) if local["answers"] else {},
         "patience": {endpoint: _patience(servers, endpoint) for endpoint in seen["sentinels"]},
         "journal": read(state),
     }
@@ -39,9 +39,10 @@ def _patience(servers, endpoint):
 
 
 def wait_seen(servers, endpoint):
-    """Wait until a Sentinel knows that the primary is one again: it fails over from one that is a replica for long.
+    """Wait until a Sentinel sees the primary role again.
 
-    It counts from when it first saw it as one (sentinel.c, sentinelCheckSubjectivelyDown).
+    Sentinel fails over a primary that reports the replica role for too long, counted from when it first saw that role
+    (sentinelCheckSubjectivelyDown in src/sentinel.c).
     """
     until = time.monotonic() + SEEN_SECONDS
     while (
@@ -64,7 +65,7 @@ def read(state) -> "Journal | None":
 
 
 def write(state, journal: Journal):
-    """Remember; it outlives a loss of power."""
+    """Write the journal durably, so that it survives a power failure."""
     atomic.write(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
 
 

@@ -1,4 +1,4 @@
-"""The server that has loaded a backup and hands it to the primary: it listens on this machine alone."""
+"""The temporary server that loads a backup and serves it on the loopback interface."""
 
 import contextlib
 import glob
@@ -23,19 +23,21 @@ CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cer
 
 
 class Source:
-    """Loads the RDB file of a folder, as the user of Redis; `login` is what the primary says to its own primary.
+    """A context manager that runs a temporary server, as the Redis OS user, on the RDB file in a directory.
 
-    `settings` are those of a server whose links speak TLS, if it does: this one has its certificate then, and `link` is
-    the port for it.
+    `login` is the (user, password) that the primary uses for replication. `settings` are those of the target server. If
+    it replicates over TLS, the temporary server uses the same certificate. `link` is the port to replicate from.
     """
 
     def __init__(self, folder, login, settings=None):
         self.folder, (self._user, self._password) = folder, login
-        given = settings or {}
-        by_tls = "yes" in (given.get("tls-replication"), given.get("tls-cluster"))
-        self._certificates = {name: given[name] for name in CERTIFICATES if given.get(name)} if by_tls else {}
-        self.port = _free_port()
-        self.link = _free_port() if by_tls else self.port
+        target_settings = settings or {}
+        uses_tls = "yes" in (target_settings.get("tls-replication"), target_settings.get("tls-cluster"))
+        self._certificates = (
+            {name: target_settings[name] for name in CERTIFICATES if target_settings.get(name)} if uses_tls else {}
+        )
+        self.port = _find_free_port()
+        self.link = _find_free_port() if uses_tls else self.port
         self.client = redis_server.Client(ADDRESS, self.port, password=self._password or None)
 
     def __enter__(self):
@@ -43,7 +45,7 @@ class Source:
         for path in (self.folder, *glob.glob(f"{self.folder}/*")):
             os.chown(path, account.pw_uid, account.pw_gid)
         self._server: typing.Any = subprocess.Popen(
-            # a run that is killed takes it along
+            # Terminate the server if the module is killed.
             ["setpriv", "--pdeathsig", "KILL", redis_server.BINARY, "-"],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -56,10 +58,10 @@ class Source:
             errors="replace",
         )
         try:
-            # one that has ended says why
+            # If the server has already exited, _wait() reports its output.
             settings: typing.Any = self._server.stdin
             with contextlib.suppress(BrokenPipeError), settings:
-                settings.write("\n".join(self._settings()) + "\n")
+                settings.write("\n".join(self._generate_config()) + "\n")
             self._wait()
         except BaseException:
             self.__exit__()
@@ -72,8 +74,8 @@ class Source:
         self._server.stdout.close()
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def _settings(self):
-        """Yield its configuration, which it gets on its standard input."""
+    def _generate_config(self):
+        """Yield the configuration lines, which are passed on standard input."""
         yield from (f"port {self.port}", f"bind {ADDRESS}", f"dir {self.folder}", f"dbfilename {DUMP}", 'logfile ""')
         yield from ('save ""', "appendonly no", "databases 16384", "maxmemory 0", "timeout 0")
         yield from ("repl-diskless-sync yes", "repl-diskless-sync-delay 0", "repl-timeout 3600")
@@ -84,16 +86,18 @@ class Source:
         if self._password:
             yield f"requirepass {_quoted(self._password)}"
         if self._user:
-            # 6.0 has no rules of channels
+            # Redis 6.0 has no channel rules.
             yield f"user {_quoted(self._user)} on {_quoted('>' + self._password)} ~* +@all"
 
     def _wait(self):
         until = time.monotonic() + LOAD_SECONDS
         while time.monotonic() < until:
             if self._server.poll() is not None:
-                # it repeats the line of its settings that it does not take
+                # The output quotes the rejected line, which may contain a password.
                 output = " ".join(map(secrets.masked, self._server.stdout.read().splitlines()[-3:]))
-                raise Failed(f"[RESTORE_TEMPORARY_SERVER_FAILED] the server for the backup ended: {output[:300]}")
+                raise Failed(
+                    f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server for the backup exited: {output[:300]}"
+                )
             try:
                 if not int(self.client.info("persistence")["loading"]):
                     return
@@ -101,26 +105,26 @@ class Source:
                 pass
             time.sleep(0.05)
         raise Failed(
-            f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the server for the backup does not answer within {LOAD_SECONDS} s"
+            f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
         )
 
     def leave_out(self, only, without):
-        """Take away the keys that are not to be restored: those that none of `only` matches, if any, or one of
-        `without`, which are regular expressions.
-        """
-        keeps, drops = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
-        for number in keyspace(self.client) if keeps or drops else ():
+        """Delete the keys that match a regex in `without` or, if `only` is not empty, no regex in `only`."""
+        includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
+        for number in keyspace(self.client) if includes or excludes else ():
             self.client.execute_command("SELECT", number)
             for page in pages(self.client):
-                gone = [key for key in page if _is_out(key.encode("utf-8", "surrogateescape"), keeps, drops)]
-                if gone:
-                    self.client.execute_command("UNLINK", *gone)
+                excluded = [
+                    key for key in page if _is_excluded(key.encode("utf-8", "surrogateescape"), includes, excludes)
+                ]
+                if excluded:
+                    self.client.execute_command("UNLINK", *excluded)
         self.client.execute_command("SELECT", 0)
 
 
 def keyspace(client):
-    """Return {number: keys} of the databases of a server that have some."""
-    return {int(name[2:]): of["keys"] for name, of in client.info("keyspace").items() if name.startswith("db")}
+    """Return {database number: key count} for the non-empty databases."""
+    return {int(name[2:]): stats["keys"] for name, stats in client.info("keyspace").items() if name.startswith("db")}
 
 
 def has_data(client):
@@ -143,12 +147,14 @@ def persist(client):
         redis_server.save(client)
 
 
-def _is_out(key, keeps, drops):
-    return (keeps and not any(each.fullmatch(key) for each in keeps)) or any(each.fullmatch(key) for each in drops)
+def _is_excluded(key, includes, excludes):
+    return (includes and not any(each.fullmatch(key) for each in includes)) or any(
+        each.fullmatch(key) for each in excludes
+    )
 
 
 def pages(client):
-    """Yield the keys of a database, some at a time."""
+    """Yield the keys of the selected database in SCAN batches."""
     cursor = "0"
     while True:
         cursor, keys = client.execute_command("SCAN", cursor, "COUNT", PAGE)
@@ -157,7 +163,7 @@ def pages(client):
             return
 
 
-def _free_port():
+def _find_free_port():
     with socket.socket() as listener:
         listener.bind((ADDRESS, 0))
         return listener.getsockname()[1]

@@ -1,4 +1,4 @@
-"""Take the steps of a restore into a cluster. Users may write again where a step fails before the data is another."""
+"""Apply the steps of a cluster restore. If a step fails before the data is replaced, writes are allowed again."""
 
 from __future__ import annotations
 
@@ -18,20 +18,20 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import describe, fits, parts
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
 
-# Seconds that replicas may take to have what was sent.
+# Seconds to wait for the replicas to synchronize.
 FOLLOW = 3600
 
 
 class Restore:
-    """A restore at work: `programs` are the units of the backups, `report` gets each step that was taken."""
+    """Applies the steps of a restore. `programs` runs the backup units, and `report` receives each step's message."""
 
     def __init__(self, nodes: Nodes, programs, want: Want, have: Have, report):
         self.nodes, self.programs, self.want, self.have, self.report = nodes, programs, want, have, report
         self.journal: Journal = have["journal"] or {}
         self._folder = f"{programs.state}.restore"
-        # one that has begun may have replaced the data
+        # An interrupted restore may already have replaced the data.
         self._replaced = "snapshot" in self.journal
-        self._door: typing.Any = None
+        self._write_block: typing.Any = None
         self._sender: typing.Any = None
         self._sent, self._expires = 0, 0
 
@@ -40,7 +40,7 @@ class Restore:
         return self.journal.get("way_back", "")
 
     def take(self, steps, check_keys=None):
-        """Take all of them; raises Failed with what is left where one fails. For `check_keys`, see ../apply.py."""
+        """Apply all steps. On an error, raises Failed with the resulting state. For `check_keys`, see ../apply.py."""
         self._check_keys = check_keys
         try:
             for step in steps:
@@ -49,43 +49,48 @@ class Restore:
         except LosesData:
             raise
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
-            raise self._failed(error) from error
+            raise self._handle_failure(error) from error
         finally:
             shutil.rmtree(self._folder, ignore_errors=True)
 
-    def _failed(self, cause):
+    def _handle_failure(self, cause):
         error = with_default("[RESTORE_FAILED]", cause)
         if self._replaced:
-            back = f" The data of before is backup {self.way_back}." if self.way_back else ""
+            hint = f" The previous data is in backup {self.way_back}." if self.way_back else ""
             return Failed(
-                f"{error}. [RESTORE_INCOMPLETE] Users of {self.want['name']} may not write: run this again, which goes "
-                f"on.{back}"
+                f"{error}. [RESTORE_INCOMPLETE] Writes to {self.want['name']} are blocked. Rerun to resume the "
+                f"restore.{hint}"
             )
         try:
-            if self._door or "users" in self.journal:
+            if self._write_block or "users" in self.journal:
                 self.open({})
-        except ERRORS as left:
+        except ERRORS as rollback_error:
             return Failed(
-                f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but users may not write yet ({left}): "
-                "run this again"
+                f"{error}. [RESTORE_ROLLBACK_INCOMPLETE] Nothing was restored, but writes are still blocked "
+                f"({rollback_error}). Rerun the restore"
             )
-        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all is as it was")
+        return Failed(f"{error}. [RESTORE_ROLLED_BACK] Nothing was restored, and all changes were rolled back")
 
     def _path(self, number):
         return os.path.join(self._folder, str(number))
 
     def fetch(self, _step):
-        """Bring all parts here before anything is touched; each is proven by the program that fetches it."""
+        """Fetch all shards of the backup before any change. The backup job verifies each one."""
         snapshot, memory, keys = self.want["snapshot"], [], 0
         shutil.rmtree(self._folder, ignore_errors=True)
         for number, part in enumerate(parts(snapshot)):
-            which = {"part": part["was"]} if "parts" in snapshot else {}
-            meant = {"from": snapshot["id"], "moment": snapshot.get("moment"), "source": self.want["source"], **which}
-            found = self.programs.run("fetch", meant)
+            part_selector = {"part": part["was"]} if "parts" in snapshot else {}
+            request = {
+                "from": snapshot["id"],
+                "moment": snapshot.get("moment"),
+                "source": self.want["source"],
+                **part_selector,
+            }
+            found = self.programs.run("fetch", request)
             if set(found["databases"]) - {0}:
                 raise Refused(
-                    "[RESTORE_MULTIPLE_DATABASES] the backup has keys in other databases than 0, and a cluster has no "
-                    "others"
+                    "[RESTORE_MULTIPLE_DATABASES] the backup has keys outside database 0, which a cluster does not "
+                    "support"
                 )
             os.makedirs(self._path(number), mode=0o700)
             os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._path(number), DUMP))
@@ -98,21 +103,21 @@ class Restore:
             fits(self.want, self.have, memory)
 
     def close(self, _step):
-        # while users still may write, and nothing is gone
+        # Check slot coverage before blocking writes or deleting data.
         Sender(self.nodes, "").serving()
         present = {endpoint: users.present(self.nodes, endpoint) for endpoint in shape.answering(self.nodes.observe())}
-        # of a node that was closed before, the journal knows how its users were
+        # For nodes that an interrupted run has blocked, the journal has the original rules.
         self.journal["users"] = {**present, **self.journal.get("users", {})}
         restore_observe.write(self.programs.state, self.journal)
-        self._door = users.Door(self.nodes, self.journal["users"])
-        self._door.close()
-        self._sender = Sender(self.nodes, self._door.password)
+        self._write_block = users.Door(self.nodes, self.journal["users"])
+        self._write_block.close()
+        self._sender = Sender(self.nodes, self._write_block.password)
 
     def save(self, _step):
         if any(has_data(self.nodes.client(each)) for each in set(self._sender.serving())):
             saved = self.programs.run("save")["id"]
             self.journal.setdefault("way_back", saved)
-            self.report(f"[RESTORE_ROLLBACK_BACKUP] the way back: -e redis_restore_from={saved}")
+            self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_from={saved}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
         restore_observe.write(self.programs.state, self.journal)
 
@@ -122,7 +127,7 @@ class Restore:
 
     def send(self, step):
         part = parts(self.want["snapshot"])[step["part"]]
-        with Source(self._path(step["part"]), ("", self._door.password), self.have["settings"]) as source:
+        with Source(self._path(step["part"]), ("", self._write_block.password), self.have["settings"]) as source:
             source.leave_out(self.want["only"], self.want["without"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)
             if conflict := self._sender.functions(source.client, "REPLACE" if step["part"] else "FLUSH"):
@@ -134,19 +139,19 @@ class Restore:
             self._sender.compare(source.client, part["slots"])
 
     def compare(self, _step):
-        self._follow()
-        lacks = self._sent - self._sender.keys()
-        # keys expire meanwhile
-        if not 0 <= lacks <= self._expires:
+        self._wait_for_replicas()
+        missing = self._sent - self._sender.keys()
+        # Keys with a TTL may have expired.
+        if not 0 <= missing <= self._expires:
             raise Failed(
-                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - lacks} keys, and {self._sent} "
+                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys, but {self._sent} "
                 "were sent"
             )
         for endpoint in shape.answering(self.nodes.observe()):
             persist(self.nodes.client(endpoint))
 
-    def _follow(self):
-        """Wait until the replicas that answer have what was sent."""
+    def _wait_for_replicas(self):
+        """Wait until all reachable replicas have synchronized."""
         until = time.monotonic() + FOLLOW
         while True:
             views = shape.answering(self.nodes.observe())
@@ -156,16 +161,15 @@ class Restore:
                 return
             if time.monotonic() > until:
                 raise Failed(
-                    f"[RESTORE_REPLICA_SYNC_TIMEOUT] {self.nodes.hosts[behind[0]]} does not get the data of its "
-                    "primary; its log says why"
+                    f"[RESTORE_REPLICA_SYNC_TIMEOUT] {self.nodes.hosts[behind[0]]} has not synchronized with its "
+                    "primary; see its log"
                 )
             time.sleep(0.5)
 
     def open(self, _step):
-        for endpoint in (self._door or users.Door(self.nodes, self.journal["users"])).open():
+        for endpoint in (self._write_block or users.Door(self.nodes, self.journal["users"])).open():
             host = self.nodes.hosts.get(endpoint, endpoint)
             self.report(
-                f"[RESTORE_NODE_STILL_READ_ONLY] note: {host} does not answer, and lets no user write until it is "
-                "restarted"
+                f"[RESTORE_NODE_STILL_READ_ONLY] {host} is unreachable, and will reject writes until it is restarted"
             )
         restore_observe.forget(self.programs.state)

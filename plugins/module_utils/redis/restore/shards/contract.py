@@ -1,4 +1,4 @@
-"""What is wanted of a restore into a cluster, what its nodes are, and what is done about it."""
+"""Types for the request, the observed state and the steps of a cluster restore."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contrac
 
 class Want(typing.TypedDict):
     name: str
-    # where the instance of this host is reached, and who is who: {endpoint: host}
+    # the local endpoint, and {endpoint: inventory host}
     me: str
     hosts: typing.Mapping[str, str]
-    # the backup, {id, at, keys, parts, lacks}; one that is no cluster's has neither parts nor lacks
+    # the backup, {id, at, keys, parts, lacks}; only a cluster backup has `parts` and `lacks` (missing slot ranges)
     snapshot: dict[str, typing.Any]
-    # as of a restore into one primary
+    # see ../contract.py
     only: list[str]
     without: list[str]
     source: dict[str, typing.Any] | None
@@ -22,20 +22,20 @@ class Want(typing.TypedDict):
 
 
 class Journal(typing.TypedDict, total=False):
-    """What a restore that has begun remembers on the disk of the host that does it."""
+    """The state of a restore in progress, stored on the coordinating host."""
 
-    # {endpoint: {user: its rules}}, as they were before their writes were refused
+    # {endpoint: {user: rules}} from before writes were blocked
     users: dict[str, dict[str, list[str]]]
-    # as of a restore into one primary; `snapshot` is there when the way back is saved
+    # see ../contract.py; `snapshot` is set once the previous data is backed up
     snapshot: str
     way_back: str
 
 
 class Have(typing.TypedDict):
-    """`nodes` are of each endpoint of the deployment, `settings` those of the instance of this host."""
+    """`nodes` has the views of all nodes by endpoint. `settings` are those of the local instance."""
 
     nodes: dict[str, NodeView]
-    # whether users are kept from writing, by this host or another one
+    # whether a restore, from any host, has blocked writes
     closed: bool
     settings: dict[str, str]
     journal: Journal | None

@@ -1,4 +1,4 @@
-"""The nodes of a cluster as a restore needs them, and what one that has begun remembers."""
+"""Observe a cluster and the restore journal for a restore."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.
 
 
 def observe(nodes: Nodes, me: str, state: str) -> Have:
-    """Return what there is; `me` is where the instance of this host is reached, `state` the folder of its backups."""
+    """Return the current state. `me` is the local endpoint, and `state` is the backup state directory."""
     found = nodes.observe()
-    answering = shape.answering(found)
+    reachable = shape.answering(found)
     return {
         "nodes": found["nodes"],
-        "closed": any(users.closed(nodes, endpoint) for endpoint in answering),
-        "settings": redis_server.running(nodes.client(me)) if me in answering else {},
+        "closed": any(users.closed(nodes, endpoint) for endpoint in reachable),
+        "settings": redis_server.running(nodes.client(me)) if me in reachable else {},
         "journal": restore_observe.read(state),  # type: ignore[typeddict-item]
     }

@@ -1,16 +1,16 @@
-"""How a backup is restored into a cluster that runs: the steps, or why not. Pure.
+"""Plan the restore of a backup into a running cluster. Pure.
 
-A primary of a cluster can be nobody's replica, so that each key is sent to the node that serves its slot: the cluster
-may have another shape than the one that the backup is of. One host does it, the first one that answers. Clients may
-read meanwhile, and are refused what they write, by the rights of their users: in the servers, not in their files.
+A cluster primary cannot replicate from another server, so each key is sent to the owner of its slot. The cluster's
+topology may therefore differ from the backup's. The first reachable host coordinates the restore. Clients can still
+read, but writes are blocked through ACL changes that are not saved to any file.
 
-Killed at any point (SIGKILL), this is left:
+State after SIGKILL:
 
-before `save`      users may not write; the data is what it was
-from `save` on     the way back is in the repository, its id in the journal on the host that began
-from `empty` on    some of the data of the backup; users may not write
+before `save`      writes are blocked; the data is unchanged
+from `save` on     the previous data is in the repository, and its backup ID is in the coordinating host's journal
+from `empty` on    the data is partially restored; writes are still blocked
 
-The next run of the same does what is left.
+The next run completes the restore.
 """
 
 from __future__ import annotations
@@ -43,34 +43,34 @@ STEP_HAZARDS = {
 
 
 def idle(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
-    """Return why another host does it, '' where this one does."""
+    """Return the reason why this host does not coordinate the restore, or "" if it does."""
     if have["journal"] is not None:
         return ""
     first = next(iter(shape.answering(have)), "")
     if first != me:
-        return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'nobody')} does it"
+        return f"[RESTORE_ON_OTHER_HOST] {hosts.get(first, 'no host')} performs the restore"
     if have["closed"]:
         return (
-            "[RESTORE_UNFINISHED_ON_OTHER_HOST] a restore that another host has begun is not finished; where that "
-            "host is gone, playbooks/redis_restart.yml lets users write again"
+            "[RESTORE_UNFINISHED_ON_OTHER_HOST] another host has an unfinished restore; if that host is lost, run "
+            "playbooks/redis_restart.yml to allow writes again"
         )
     return ""
 
 
 def parts(snapshot: dict[str, typing.Any]) -> list[dict]:
-    """Return the copies that a backup consists of, each with the slots that are restored from it."""
+    """Return the per-shard parts of a backup, each with the slots to restore from it."""
     return snapshot.get("parts") or [{**snapshot, "slots": EVERY}]
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps of the host that does it. Raises Refused."""
-    lacks = want["snapshot"].get("lacks")
-    if lacks:
+    """Return the steps for the coordinating host. Raises Refused."""
+    missing_slots = want["snapshot"].get("lacks")
+    if missing_slots:
         raise Refused(
-            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks {redis_slots.shown(lacks)}; write "
-            "another one"
+            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks {redis_slots.shown(missing_slots)}; "
+            "select another backup"
         )
-    # one that has begun is finished where slots are served, whoever has failed since
+    # An interrupted restore is completed even if the cluster is degraded.
     problems = gate.problems(have, want["hosts"]) if have["journal"] is None else []
     if problems:
         raise Refused("; ".join(problems))
@@ -86,44 +86,43 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def fits(want: Want, have: Have, memory: list[int]) -> None:
-    """Raise Refused where a node would not take its keys: `memory` is what the data of each part took, in bytes.
+    """Raise Refused if a node would exceed maxmemory. `memory` has the size of each part in bytes.
 
-    Keys are taken to be spread evenly over the slots of a part.
+    The estimate assumes that keys are spread evenly over the slots of a part.
     """
     views = shape.answering(have)
     serving = shape.owners(views.values())
     for endpoint, view in views.items():
         own = {slot for slot, owner in enumerate(serving) if owner == view["id"]}
-        size_here = 0.0
+        needed = 0.0
         for part, size in zip(parts(want["snapshot"]), memory):
             slots = set(redis_slots.expanded(part["slots"]))
-            size_here += size * len(slots & own) / len(slots)
+            needed += size * len(slots & own) / len(slots)
         limit = view.get("maxmemory", 0)
-        if limit and size_here > limit:
+        if limit and needed > limit:
             host = want["hosts"][endpoint]
             raise Refused(
-                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} take about {int(size_here) >> 20} MiB in memory, and "
-                f"maxmemory is {limit >> 20} MiB: some would be evicted or refused; raise maxmemory first, or restore "
-                "less"
+                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} need about {int(needed) >> 20} MiB of memory, "
+                f"but maxmemory is {limit >> 20} MiB, so some would be evicted or rejected; raise maxmemory first, or "
+                "restore fewer keys"
             )
 
 
 def describe(step: Step, want: Want) -> str:
-    """Return a step as a sentence."""
+    """Return the message for a step."""
     snapshot, hosts = want["snapshot"], want["hosts"]
     me = hosts[want["me"]]
     count = len(parts(snapshot))
-    which = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
-    less = " without what is left out" if want["only"] or want["without"] else ""
+    part = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
+    filter_note = " that matches the filters" if want["only"] or want["without"] else ""
     return {
         "fetch": (
-            f"[RESTORE_FETCH] fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me}, and prove it "
-            "there"
+            f"[RESTORE_FETCH] fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me} and verify it"
         ),
-        "close": f"[RESTORE_BLOCK_WRITES] refuse writes of all users at all {len(hosts)} nodes of {want['name']}",
-        "save": "[RESTORE_SAVE_CURRENT_DATA] save the present data of each shard into the repository: the way back",
-        "empty": "[RESTORE_FLUSH] remove the present data",
-        "send": f"[RESTORE_SEND_KEYS] load {which} on {me} and send each key{less} to the node of its slot",
+        "close": f"[RESTORE_BLOCK_WRITES] block writes for all users on all {len(hosts)} nodes of {want['name']}",
+        "save": "[RESTORE_SAVE_CURRENT_DATA] back up the current data of each shard for rollback",
+        "empty": "[RESTORE_FLUSH] delete the current data",
+        "send": f"[RESTORE_SEND_KEYS] load {part} on {me} and send each key{filter_note} to the owner of its slot",
         "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until all nodes have saved them",
-        "open": "[RESTORE_ALLOW_WRITES] let users write again",
+        "open": "[RESTORE_ALLOW_WRITES] allow writes again",
     }[step["do"]]

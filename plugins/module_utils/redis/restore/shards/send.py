@@ -1,4 +1,4 @@
-"""Send the keys of a server that has loaded a backup to the nodes of a cluster that serve their slots."""
+"""Send the keys from a temporary server to the cluster nodes that own their slots."""
 
 from __future__ import annotations
 
@@ -13,38 +13,38 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import pages
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.users import USER
 
-# Milliseconds without progress after which the server gives a batch up.
+# The idle timeout of MIGRATE in milliseconds.
 PATIENCE = 60000
-# How long a batch is tried again while a primary is gone: its replica takes over.
+# How long to retry a batch, which allows a replica to replace a failed primary.
 AWAY_SECONDS = 120
-# Values that are compared; a larger one would keep the server busy for longer than anybody should notice.
+# The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
 SAMPLES, LARGEST = 200, 1 << 20
 
 
 class Sender:
-    """Sends as the user that may write; it knows who serves each slot, and looks again where that has changed."""
+    """Writes to the cluster as the restore user. Caches the slot map and refreshes it after an error."""
 
     def __init__(self, nodes: Nodes, password: str):
         self.nodes, self._login = nodes, ["AUTH2", USER, password]
         self._serving: list[str] = []
 
     def serving(self) -> list[str]:
-        """Return the endpoint that serves each slot. Raises Failed where one is served by nobody who is declared."""
+        """Return the owner's endpoint for each slot. Raises Failed if a slot has no reachable, declared owner."""
         if not self._serving:
             views = shape.answering(self.nodes.observe())
             endpoints = {view["id"]: endpoint for endpoint, view in views.items()}
             found = [endpoints.get(owner or "", "") for owner in shape.owners(views.values())]
-            nobodys = redis_slots.ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
-            if nobodys:
+            uncovered = redis_slots.ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
+            if uncovered:
                 raise Failed(
-                    f"[CLUSTER_SLOTS_UNCOVERED] {redis_slots.shown(nobodys)} are served by no node of the inventory "
-                    "that answers"
+                    "[CLUSTER_SLOTS_UNCOVERED] no reachable node in the inventory serves "
+                    f"{redis_slots.shown(uncovered)}"
                 )
             self._serving = found
         return self._serving
 
     def send(self, source, slots: list[str]) -> int:
-        """Send all keys of these slots, whatever is there in their place; return how many there were."""
+        """Send all keys in these slot ranges, replacing existing keys. Return the number of keys."""
         wanted, count = set(redis_slots.expanded(slots)), 0
         for page in pages(source):
             keys = {key: redis_slots.of_key(key.encode(errors="surrogateescape")) for key in page}
@@ -52,11 +52,11 @@ class Sender:
             count += len(keys)
             until = time.monotonic() + AWAY_SECONDS
             while keys:
-                keys = self._batches(source, keys, until)
+                keys = self._send_batches(source, keys, until)
         return count
 
-    def _batches(self, source, keys, until):
-        """Send keys, {key: slot}, to each of their nodes at once; return those that are still to be sent."""
+    def _send_batches(self, source, keys, until):
+        """Send {key: slot} with one MIGRATE per node. Return the keys that must be retried."""
         batches: dict[str, list[str]] = {}
         for key, slot in keys.items():
             batches.setdefault(self.serving()[slot], []).append(key)
@@ -68,8 +68,8 @@ class Sender:
             except (redis_server.RedisError, ValueError) as error:
                 if time.monotonic() > until:
                     raise Failed(
-                        f"[RESTORE_KEY_TRANSFER_FAILED] {self.nodes.hosts.get(endpoint, 'nobody')} does not take its "
-                        f"keys: {error}"
+                        "[RESTORE_KEY_TRANSFER_FAILED] cannot send keys to "
+                        f"{self.nodes.hosts.get(endpoint, 'an unknown node')}: {error}"
                     ) from error
                 self._serving = []
                 time.sleep(1)
@@ -79,7 +79,7 @@ class Sender:
         return keys
 
     def compare(self, source, slots: list[str]) -> None:
-        """Raise Failed where one of some keys has another value than in the backup."""
+        """Compare a random sample of values with the backup. Raises Failed on a mismatch."""
         wanted = set(redis_slots.expanded(slots))
         for _each in range(min(SAMPLES, int(source.execute_command("DBSIZE")))):
             key = source.execute_command("RANDOMKEY")
@@ -91,7 +91,7 @@ class Sender:
             client = self.nodes.client(self.serving()[slot])
             one, other = (value.digest(each.execute_command, key) for each in (source, client))
             if one != other and one and value.digest(source.execute_command, key) == one:
-                raise Failed(f"[RESTORE_VALUE_MISMATCH] {key} is another value than that of the backup")
+                raise Failed(f"[RESTORE_VALUE_MISMATCH] the value of {key} differs from the backup")
 
     def functions(self, source, policy="FLUSH") -> str:
         """Copy the source's function libraries (Redis 7.0 and later) to each primary with a FUNCTION RESTORE policy.
@@ -116,10 +116,10 @@ class Sender:
             self.writer(endpoint).execute_command("FLUSHALL", "ASYNC")
 
     def writer(self, endpoint):
-        """Return a connection of the user that may write."""
+        """Return a connection as the restore user."""
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.Client(address, int(port), username=USER, password=self._login[-1])
 
     def keys(self) -> int:
-        """Return how many keys the cluster has."""
+        """Return the number of keys in the cluster."""
         return sum(int(self.nodes.command(each, "DBSIZE")) for each in dict.fromkeys(self.serving()))

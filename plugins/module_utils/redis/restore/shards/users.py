@@ -1,4 +1,4 @@
-"""Keep the users of a cluster from writing, and let them again. Their rights change in the servers, and in no file."""
+"""Block and unblock writes to a cluster through ACL changes that are not saved to any file."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ import secrets
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 
-# The one that writes meanwhile. A user that is called so goes with the next playbooks/redis.yml, if it was left.
+# The only user that can write during a restore. If it is left behind, playbooks/redis.yml removes it.
 USER = "cistern-restore"
 
 
 def present(nodes: Nodes, endpoint: str) -> dict[str, list[str]]:
-    """Return {name: rules} of the users of a node, as it takes them again."""
+    """Return {name: rules} for a node's users, in a form that ACL SETUSER accepts."""
     lines = [line.split() for line in nodes.command(endpoint, "ACL", "LIST")]
     return {name: rules for _user, name, *rules in lines if name != USER}
 
@@ -21,33 +21,33 @@ def closed(nodes: Nodes, endpoint: str) -> bool:
 
 
 class Door:
-    """`was` are the users of each node as they were, {endpoint: {name: rules}}."""
+    """Blocks writes for all users. `original` is their rules before the block: {endpoint: {name: rules}}."""
 
-    def __init__(self, nodes: Nodes, was):
-        self.nodes, self.was, self.password = nodes, was, secrets.token_hex(32)
+    def __init__(self, nodes: Nodes, original):
+        self.nodes, self.original, self.password = nodes, original, secrets.token_hex(32)
 
     def close(self):
-        """Keep all users from writing, at each node that answers."""
-        self._each(self._close)
+        """Revoke write permissions on all reachable nodes."""
+        self._for_each_node(self._close)
 
     def open(self) -> list[str]:
-        """Give the users the rights that they had; return the endpoints of nodes that do not answer."""
-        return self._each(self._open)
+        """Restore the original permissions. Return the endpoints of unreachable nodes."""
+        return self._for_each_node(self._open)
 
-    def _each(self, what):
-        silent = []
-        for endpoint, users in self.was.items():
+    def _for_each_node(self, action):
+        unreachable = []
+        for endpoint, users in self.original.items():
             try:
-                what(endpoint, users)
+                action(endpoint, users)
             except OSError:
-                silent.append(endpoint)
-        return silent
+                unreachable.append(endpoint)
+        return unreachable
 
     def _close(self, endpoint, users):
         rules = ["on", f">{self.password}", "~*", "+@write", "+select", "+ping"]
         self.nodes.command(endpoint, "ACL", "SETUSER", USER, "reset", *rules)
         for name, words in users.items():
-            # rights of a selector stand beside those of the user
+            # Selectors grant permissions independently of the user's root rules.
             more = ["clearselectors"] if any(word.startswith("(") for word in words) else []
             self.nodes.command(endpoint, "ACL", "SETUSER", name, *more, "-@write")
 
