@@ -1,6 +1,6 @@
-"""`python3 -m cistern.monitoring.redis_holes ADVISORIES FILE`: leave the known holes of Redis for the node exporter.
+"""`python3 -m cistern.monitoring.redis_holes ADVISORIES FILE`: export known Redis vulnerabilities as metrics.
 
-The machine notices by itself that an upgrade has closed one.
+FILE is for the node exporter's textfile collector. This runs on the host, so the metrics follow package upgrades.
 """
 
 import contextlib
@@ -23,19 +23,23 @@ def main():
     with open(source, encoding="utf-8") as file:
         known = json.load(file)
     advisories = known["advisories"]
-    there = packages.installed(holes.SERVERS)
-    closed = changelog.closed(there)
-    found = {each["id"] for package in there.values() for each in holes.open_in(advisories, package["version"], closed)}
+    installed = packages.installed(holes.SERVERS)
+    fixed_ids = changelog.closed(installed)
+    found = {
+        each["id"]
+        for package in installed.values()
+        for each in holes.open_in(advisories, package["version"], fixed_ids)
+    }
     if former_runs():
         found |= reported(target)
     atomic.write(target, metrics(known, found))
 
 
 def metrics(known, found):
-    """Return a line for each of the advisories that are `known`, {date, advisories}: 1 where its hole is there."""
+    """Return the metrics text. `known` is {date, advisories}; an advisory's value is 1 if its ID is in `found`."""
     lines = [
-        f"# HELP {METRIC} Whether the Redis of this machine, as installed or as it runs, has a hole "
-        f"that was known on {known['date']}.",
+        f"# HELP {METRIC} Whether the installed or running Redis has this vulnerability (advisories as of "
+        f"{known['date']}).",
         f"# TYPE {METRIC} gauge",
     ]
     for each in known["advisories"]:
@@ -45,17 +49,17 @@ def metrics(known, found):
 
 
 def reported(path):
-    """Return the holes that were reported last."""
+    """Return the advisory IDs that have the value 1 in the existing metrics file."""
     with contextlib.suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
         return set(re.findall(rf'^{METRIC}{{id="([^"]+)".* 1$', file.read(), re.MULTILINE))
     return set()
 
 
 def former_runs(processes="/proc", programs="/usr/bin"):
-    """Whether a server runs the program from before an upgrade, with the holes of that: it is older than the file."""
+    """Whether a server process is older than its binary, and so still has the vulnerabilities of the old version."""
     boot = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
     for path in glob.glob(f"{processes}/[0-9]*/stat"):
-        # one that has ended meanwhile
+        # The process may have exited.
         with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
             name, _sep, rest = file.read().partition("(")[2].rpartition(")")
             if name in holes.SERVERS:

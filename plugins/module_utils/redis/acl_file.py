@@ -1,7 +1,7 @@
-"""The ACL file of a server: with one, who may log in as `default` stands there and nowhere else.
+"""Parse and validate ACL files. With an ACL file, only that file defines the user `default`.
 
-requirepass is ignored then, without a word: a file without a line for `default` leaves the server open to everybody,
-and CONFIG GET requirepass shows the password all the same (seen with Redis 7.0 and 8.0; src/acl.c, ACLLoadFromFile).
+Redis then silently ignores requirepass: a file without a line for `default` allows access without a password, although
+CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFromFile in src/acl.c).
 """
 
 import hashlib
@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
 USER = redis_users.DEFAULT
-# The rules of `default` in a shadow, which reads them and lets in whoever asks it.
+# The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
 STAND_IN = "cistern-default"
 NOBODY = {
     "on": False,
@@ -27,16 +27,16 @@ NOBODY = {
     "granted": set(),
     "channels": set(),
 }
-# What the server makes of `default` where its file has no line for it.
+# The state of `default` if the file has no line for it.
 OPEN = {**NOBODY, "on": True, "nopass": True, "commands": True, "channels": {"*"}}
-# Categories without a command that a deployment needs.
+# ACL categories that contain no command required by a deployment.
 DATA = ("bitmap", "geo", "hash", "hyperloglog", "list", "set", "sortedset", "stream", "string")
-# Where Sentinels find each other.
+# The channel on which Sentinels discover each other.
 HELLO = "__sentinel__:hello"
 
 
 class Unusable(Refused):
-    """A file with which the toolkit could not log in, or everybody could."""
+    """An ACL file that is invalid, would lock Cistern out, or would allow access without a password."""
 
 
 def digest(password):
@@ -44,56 +44,60 @@ def digest(password):
 
 
 def read(path, user=None):
-    """Return the text of the file. Raises Unusable where the server, which runs as `user`, could not read it."""
+    """Return the text of the file. Raises Unusable if it is unreadable, or unreadable for the OS account `user`."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             text = file.read()
     except OSError as error:
         raise Unusable(
-            f"[ACL_FILE_UNREADABLE] {_origin(path)} cannot be read ({error.strerror}): the server would not "
-            "start. Write it, with a line for "
-            f"the user {USER}, or take aclfile out"
+            f"[ACL_FILE_UNREADABLE] {_describe_file(path)} cannot be read ({error.strerror}), so the server would not "
+            f"start. Create it with a line for the user {USER}, or remove aclfile"
         ) from error
-    closed = folders.unreadable(path, user) if user else ""
-    if closed:
+    reason = folders.unreadable(path, user) if user else ""
+    if reason:
         raise Unusable(
-            f"[ACL_FILE_PERMISSION_DENIED] {_origin(path)} cannot be read by the server: {closed}; make it "
-            f"0640 of {user}"
+            f"[ACL_FILE_PERMISSION_DENIED] {_describe_file(path)} cannot be read by the server: {reason}; set its "
+            f"owner to {user} and its mode to 0640"
         )
     return text
 
 
-def _origin(path):
-    return f"{path}, which aclfile in redis_config names,"
+def _describe_file(path):
+    return f"{path} (aclfile in redis_config)"
 
 
 def of_default(text, channels=True):
-    """Return what the text of an ACL file, or of a redis.conf, makes of the user `default`; OPEN without a line for it.
+    """Return the state of the user `default` in an ACL file or redis.conf. If undefined, it is unrestricted.
 
-    `channels` says whether a new user may use every channel (acl-pubsub-default). A state is {on, nopass, digests,
-    commands: whether it begins with all of them, denied: those that are taken away, granted: those given since the last
-    category was, channels: patterns}.
+    `channels` is whether new users may use all channels (acl-pubsub-default). The state has the keys:
+
+    * on, nopass: the ACL flags
+    * digests: the password hashes
+    * commands: whether the rules start from +@all
+    * denied: the commands and categories removed since then
+    * granted: those added since a category was last removed
+    * channels: the allowed channel patterns
     """
-    found = [words[2:] for words in map(_words, text.split("\n")) if _is_default(words)]
+    found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default(words)]
     return of_rules(found[-1], channels) if found else dict(OPEN)
 
 
 def of_rules(words, channels=True):
-    """Return the state of a user with these rules, in their order as the server takes them (src/acl.c, ACLSetUser)."""
-    first = {**NOBODY, "channels": {"*"} if channels else set()}
-    state, selector = first, False
+    """Return the state of a user after applying ACL rules in order, as ACLSetUser in src/acl.c does."""
+    initial = {**NOBODY, "channels": {"*"} if channels else set()}
+    state, in_selector = initial, False
     for word in words:
-        selector |= word.startswith("(")
+        in_selector |= word.startswith("(")
         if word == "reset":
-            state = first
-        elif not selector:
-            state = {**state, **_rule(word, state)}
-        selector &= not word.endswith(")")
+            state = initial
+        elif not in_selector:
+            state = {**state, **_apply_rule(word, state)}
+        in_selector &= not word.endswith(")")
     return state
 
 
-def _rule(word, state):
-    """Return what one rule changes."""
+def _apply_rule(word, state):
+    """Return the fields of the state that one rule changes."""
     lower, rest, change = word.lower(), word[1:], {}
     if lower in ("on", "off"):
         change = {"on": lower == "on"}
@@ -119,134 +123,140 @@ def _rule(word, state):
 
 
 def judge(path, state, mode=""):
-    """Raise Unusable where `default` lets everybody in, or not those whom a deployment of this mode needs."""
-    write = (
-        f"write a line `user {USER} on #<sha256 of redis_password> ~* &* +@all` into it (without &* before Redis 6.2), "
-        "or take aclfile out of redis_config"
+    """Raise Unusable if `default` has no password, is disabled, or lacks a permission that this mode requires."""
+    remedy = (
+        f"add the line `user {USER} on #<sha256 of redis_password> ~* &* +@all` (without &* before Redis 6.2), or "
+        "remove aclfile from redis_config"
     )
-    lacks = [f"the command {name.upper()}" for name in redis_commands.needed(mode) if not _may(state, name)]
+    missing = [
+        f"the command {name.upper()}" for name in redis_commands.needed(mode) if not _is_command_allowed(state, name)
+    ]
     if modes.of(mode).has_sentinels and not state["channels"] & {"*", HELLO, "__sentinel__:*"}:
-        lacks.append(f"the channel {HELLO}")
+        missing.append(f"the channel {HELLO}")
     if state["nopass"] and state["on"]:
         problem = (
-            f"[ACL_FILE_DEFAULT_NOPASS] {_origin(path)} lets everybody in as the user {USER}, without a "
-            "password and whatever redis_password says"
+            f"[ACL_FILE_DEFAULT_NOPASS] {_describe_file(path)} allows logins as the user {USER} without a password, "
+            "regardless of redis_password"
         )
     elif not state["on"] or not state["digests"]:
         problem = (
-            f"[ACL_FILE_DEFAULT_DISABLED] {_origin(path)} lets nobody in as the user {USER}, as which the "
-            "toolkit, replicas and Sentinels log in"
+            f"[ACL_FILE_DEFAULT_DISABLED] {_describe_file(path)} allows no login as the user {USER}, which Cistern, "
+            "replicas and Sentinels use"
         )
-    elif lacks:
+    elif missing:
         problem = (
-            f"[ACL_FILE_DEFAULT_RESTRICTED] {_origin(path)} denies the user {USER} what a run or the "
-            f"deployment needs ({lacks[0]})"
+            f"[ACL_FILE_DEFAULT_RESTRICTED] {_describe_file(path)} denies the user {USER} a required permission "
+            f"({missing[0]})"
         )
     else:
         return
-    raise Unusable(f"{problem}; {write}")
+    raise Unusable(f"{problem}; {remedy}")
 
 
-def _may(state, name):
+def _is_command_allowed(state, name):
     categories = {each[1:] for each in state["denied"] if each[:1] == "@"}
-    closed = name in state["denied"] or categories - set(DATA) and name not in state["granted"]
-    return state["commands"] and not closed
+    is_denied = name in state["denied"] or categories - set(DATA) and name not in state["granted"]
+    return state["commands"] and not is_denied
 
 
 def refuse_other_password(path, state, password):
-    """Raise Unusable where the server will take its users from this file, and nobody could log in with the password."""
+    """Raise Unusable if the file, which the server is about to load, does not accept the password for `default`."""
     if digest(password) not in state["digests"]:
         raise Unusable(
-            f"[ACL_FILE_PASSWORD_MISMATCH] {_origin(path)} has another password for the user {USER} than "
-            "redis_password, and no server runs with it "
-            "that could change it; write #<sha256 of redis_password> into its line, or the password that it has into "
-            "redis_password"
+            f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_describe_file(path)} differs from "
+            "redis_password, and no running server uses the file, so it cannot be changed. Add #<sha256 of "
+            "redis_password> to that line, or set redis_password to the password in the file"
         )
 
 
 def contradicts(text, password, default_user=True):
-    """Whether a redis.conf has a line for `default` that lets in others at the next start than who has this password.
+    """Whether a `user default` line in redis.conf would conflict with the password or `default_user` at the next start.
 
-    CONFIG REWRITE writes one beside requirepass, as the server had it then; it counts for more. Where `default` is to
-    be off, a line has to say so.
+    CONFIG REWRITE adds such a line, and it takes precedence over requirepass. Disabling `default` requires such a line.
     """
     state = of_default(text)
     if not default_user:
         return state["on"]
-    lets_in = state["on"] and not state["nopass"] and state["digests"] == {digest(password)}
-    return any(_is_default(_words(line)) for line in text.split("\n")) and not lets_in
+    matches_password = state["on"] and not state["nopass"] and state["digests"] == {digest(password)}
+    return any(_is_default(_split_line(line)) for line in text.split("\n")) and not matches_password
 
 
 def refuse_lost_users(conf, users, path):
-    """Raise Unusable where a redis.conf has users that the file lacks: the server would take them from there alone."""
-    there = {words[1] for words in map(_words, read(path).split("\n")) if _is_user(words)}
-    lost = sorted(set(users) - there - {USER})
+    """Raise Unusable if the ACL file lacks users from redis.conf. The server would load only the ACL file."""
+    defined = {words[1] for words in map(_split_line, read(path).split("\n")) if _is_user(words)}
+    lost = sorted(set(users) - defined - {USER})
     if lost:
         raise Unusable(
-            f"[ACL_FILE_USERS_MISSING] {_origin(path)} lacks the user{'s' * (len(lost) > 1)} "
-            f"{', '.join(lost)} of {conf}, and the server takes "
-            "users from one of them alone; write the lines of ACL LIST into it"
+            f"[ACL_FILE_USERS_MISSING] {_describe_file(path)} lacks the user{'s' * (len(lost) > 1)} {', '.join(lost)} "
+            f"from {conf}. Redis loads users from only one of these files; copy the lines from ACL LIST to the ACL "
+            "file"
         )
 
 
 def refuse_wrong_rules(wanted, version):
-    """Raise Unusable where the installed server would not make a user that is among the wanted settings."""
+    """Raise Unusable if the installed server rejected the ACL rules of a user in the `wanted` settings."""
     for key, text in wanted.items():
         if key.startswith(redis_users.KEY) and text.startswith(redis_users.REFUSED):
             name, problem = key[len(redis_users.KEY) :], re.sub("^.*ACL SETUSER modifier ", "", text)
-            raise Unusable(
-                f"[ACL_RULES_REJECTED] redis_users: the rules of {name} are refused by Redis {version}: {problem}"
-            )
+            raise Unusable(f"[ACL_RULES_REJECTED] redis_users: Redis {version} rejects the rules of {name}: {problem}")
 
 
-def with_users(text, had, path):
-    """Return a redis.conf with the users that go on in it: none with an ACL file, those of one that it `had`."""
+def with_users(text, previous_path, path):
+    """Return redis.conf without users if there is an ACL file (`path`), or else with those of the previous ACL file."""
     if path:
         return redis_conf.without(text, ("user",))
-    if had and os.path.exists(had):
-        text += "".join(line.strip() + "\n" for line in read(had).split("\n") if _words(line)[0] == "user")
+    if previous_path and os.path.exists(previous_path):
+        text += "".join(
+            line.strip() + "\n" for line in read(previous_path).split("\n") if _split_line(line)[0] == "user"
+        )
     return text
 
 
 def with_ours(text, users, former=()):
-    """Return the text of an ACL file with the lines of the users that a run decides about as they should be.
+    """Return the text of an ACL file with the managed users replaced by `users`.
 
-    For a file that no server reads yet; one that does keeps its users there itself (ACL SAVE).
+    Only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
     """
-    decided = redis_users.ours([words[1] for words in map(_words, text.split("\n")) if _is_user(words)], users, former)
-    kept = [line for line in redis_conf.lines_of(text) if not (_is_user(_words(line)) and _words(line)[1] in decided)]
+    managed = redis_users.ours(
+        [words[1] for words in map(_split_line, text.split("\n")) if _is_user(words)], users, former
+    )
+    kept = [
+        line
+        for line in redis_conf.lines_of(text)
+        if not (_is_user(_split_line(line)) and _split_line(line)[1] in managed)
+    ]
     return "".join(line + "\n" for line in [*kept, *map(redis_users.line, users)])
 
 
 def risks(path):
-    """Return what others can read, as sentences: a password that is guessed can be proven by its digest."""
+    """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
     mode = os.stat(path).st_mode
     return (
-        [f"[ACL_FILE_WORLD_READABLE] {path} has digests of passwords, and everybody can read it: chmod o= {path}"]
+        [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: chmod o= {path}"]
         if mode & 0o007
         else []
     )
 
 
 def for_shadow(text):
-    """Return the text, line by line, with a `default` as which a shadow, which serves nobody, can be asked."""
+    """Return the ACL file with an unrestricted `default` user for the temporary server. Line numbers are preserved."""
     lines = []
     for line in text.split("\n"):
-        words = _words(line)
+        words = _split_line(line)
         lines.append(" ".join(["user", STAND_IN, *words[2:]]) if _is_default(words) else line)
     return "\n".join([*lines, f"user {USER} on nopass ~* +@all", ""])
 
 
-def refuse_complaint(problem, given, path):
-    """Raise Unusable with what a shadow that was `given` the file by another name does not take of it, if anything."""
-    found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", problem, re.MULTILINE)
+def refuse_complaint(output, temporary_path, path):
+    """Raise Unusable if the temporary server's output reports ACL errors. It read the file as `temporary_path`."""
+    found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", output, re.MULTILINE)
     if found:
-        words = found[1].replace(given, path).replace(STAND_IN, USER).strip(" .")
-        raise Unusable(f"[ACL_FILE_REJECTED] {_origin(path)} is refused by the server, which would not start: {words}")
+        words = found[1].replace(temporary_path, path).replace(STAND_IN, USER).strip(" .")
+        raise Unusable(f"[ACL_FILE_REJECTED] Redis rejects {_describe_file(path)} and would not start: {words}")
 
 
-def _words(line):
-    """A line is split at blanks, without quotes and comments (src/acl.c, ACLLoadFromFile)."""
+def _split_line(line):
+    """Split a line at spaces. ACL files have no quoting and no comments (ACLLoadFromFile in src/acl.c)."""
     return line.strip(" \t\r\n").split(" ")
 
 

@@ -45,9 +45,9 @@ def find_problems(params, states=None) -> list[str]:
     if states is not None:
         states.update({member.host: member.state for member in members.values()})
     if mode.has_slots:
-        return list(_cluster_problems(members))
-    problems = _primary_problems(members)
-    return problems + (_sentinel_problems(deployment, members, sentinels) if sentinels else [])
+        return list(_check_cluster(members))
+    problems = _check_primary(members)
+    return problems + (_check_sentinels(deployment, members, sentinels) if sentinels else [])
 
 
 def _query_instance(node, password, has_slots) -> Member:
@@ -58,13 +58,13 @@ def _query_instance(node, password, has_slots) -> Member:
             state = topology.node_state(info)
             if state["loading"]:
                 return Member(node["host"], {"answers": False, "why": "loading its data"})
-            errors = tuple(_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
+            errors = tuple(_find_write_errors(node["host"], client, info)) if state["role"] == "primary" else ()
             return Member(node["host"], state, cluster_observe.view(client, info) if has_slots else None, errors)
     except ERRORS as error:
         return Member(node["host"], {"answers": False, "why": str(error)})
 
 
-def _write_errors(host, client, info):
+def _find_write_errors(host, client, info):
     settings = pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
     databases = [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
     if writes.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
@@ -98,7 +98,7 @@ def _query_sentinel(node, deployment, params):
         return {**state, "quorum": str(error)}
 
 
-def _primary_problems(members):
+def _check_primary(members):
     primaries = [member for member in members.values() if member.state.get("role") == "primary"]
     if not primaries:
         states = "; ".join(f"{member.host}: {member.state.get('why', 'replica')}" for member in members.values())
@@ -109,7 +109,7 @@ def _primary_problems(members):
     return list(primaries[0].write_errors)
 
 
-def _sentinel_problems(deployment, members, states):
+def _check_sentinels(deployment, members, states):
     sentinels = {node["host"]: state for node, state in zip(deployment["sentinels"], states)}
     quorate = {host: state for host, state in sentinels.items() if not state["quorum"]}
     # CKQUORUM counts only the peers that a Sentinel has discovered, and notices their loss with a delay.
@@ -124,7 +124,7 @@ def _sentinel_problems(deployment, members, states):
     return [f"[SENTINEL_NO_PRIMARY] the Sentinels cannot direct clients to a working primary: {reason}"]
 
 
-def _cluster_problems(members):
+def _check_cluster(members):
     running = {member.view["id"]: member for member in members.values() if member.view}
     views = [member.view for member in running.values()]
     owners = shape.owners(views)

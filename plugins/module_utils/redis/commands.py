@@ -1,7 +1,7 @@
-"""Commands that keep a deployment going: each of them has to be there under its name, and to be allowed.
+"""Commands that a deployment requires. They must not be renamed or denied.
 
-The server's src/replication.c, src/sentinel.c and src/cluster.c send theirs. One that is refused shows at the next
-connection only.
+The lists follow the server's src/replication.c, src/sentinel.c and src/cluster.c. A denied command only causes a
+failure at the next reconnect.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -9,24 +9,24 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 TOOLKIT = ("acl", "auth", "bgsave", "command", "config", "info", "module", "ping")
 LINKS = ("client", "psync", "replconf", "role", "sync", "wait")
 REPLICATION = (*LINKS, "failover", "replicaof")
-# a node that gives slots away sends their keys to another one
+# Slot migration sends keys from one node to another.
 CLUSTER = (*LINKS, "asking", "cluster", "migrate", "restore-asking")
 SENTINEL = ("exec", "hello", "multi", "publish", "script", "slaveof", "subscribe")
 
-# No application sends these.
+# Commands that applications do not use.
 ADMINISTRATION = (
     *("acl", "auth", "bgsave", "failover", "latency", "migrate", "module", "psync", "replconf", "replicaof"),
     *("restore-asking", "slaveof", "slowlog", "sync"),
 )
-# What every client may send: none of it reaches a key or changes a server. And what one of a cluster asks for, to find
-# out who has which slots.
+# ACL rules that are safe for every client: they neither access keys nor change the server. Cluster clients also need
+# the commands that discover the slot map.
 CLIENTS = "+@connection +@transaction -@dangerous"
 CLIENTS_OF_CLUSTER = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
 
 
 def needed(mode):
-    """Return {command: who sends it} in a deployment of this mode."""
-    found = dict.fromkeys(TOOLKIT, "the toolkit")
+    """Return {command: the component that requires it} for a deployment mode."""
+    found = dict.fromkeys(TOOLKIT, "Cistern")
     if modes.of(mode).replicated:
         found.update(dict.fromkeys(REPLICATION, "replication"))
     if modes.of(mode).has_sentinels:

@@ -1,11 +1,11 @@
-"""redis.conf as text: read as the server reads it, changed without touching what is not ours."""
+"""Parse redis.conf as the server does, and edit it without disturbing unmanaged lines."""
 
 import os
 import re
 
 from ..host import secrets
 
-# Redis changes its own file too: who it replicates, and the ACL users it holds. A rewrite keeps these lines.
+# Redis maintains its replication source and ACL users in the file. These lines are kept when the file is replaced.
 SERVER_OWNED = ("replicaof", "slaveof", "user")
 
 # The header of a generated file; a file without it was made by the package or by the operator.
@@ -13,23 +13,23 @@ MARK = "Written by Cistern"
 
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "b": "\b", "a": "\a"}
 _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
-# What divides words, and what ends one that is not in quotes.
+# The characters that separate arguments, and those that end an unquoted argument.
 SPACES, _ENDS = " \t\n\r\v\f", " \t\n\r"
 
 
 def lines_of(text):
-    """Return the lines of a file as the server divides it: at line feeds alone."""
+    """Split a file into lines as the server does, at line feeds only."""
     found = text.split("\n")
     return found if found[-1] else found[:-1]
 
 
 def split_arguments(text):
-    """Return the arguments of one line; raise ValueError where a quote is wrong.
+    r"""Return the arguments of one line. Raises ValueError for invalid quoting.
 
-    The rules are those of sdssplitargs() in the server's src/sds.c: double quotes know escapes and \\xHH,
-    single quotes know only \\', and a closing quote must be followed by a blank.
+    The rules are those of sdssplitargs() in the server's src/sds.c: double quotes support escapes and \xHH, single
+    quotes support only \', and a closing quote must be followed by whitespace.
     """
-    # the server counts bytes: each one is one character of Latin-1 in here
+    # The server works on bytes. Latin-1 maps each byte to one character.
     raw = text.encode("utf-8", "surrogateescape").decode("latin-1")
     found: list = []
     index = 0
@@ -38,31 +38,31 @@ def split_arguments(text):
             index += 1
         if index == len(raw):
             return [word.encode("latin-1").decode("utf-8", "surrogateescape") for word in found]
-        word, index = _word(raw, index)
+        word, index = _read_argument(raw, index)
         found.append(word)
 
 
-def _word(raw, index):
-    """Return the word that starts here, and the place after it."""
-    word, mark = "", ""
+def _read_argument(raw, index):
+    """Return the argument that starts at `index`, and the index after it."""
+    word, quote = "", ""
     while index < len(raw):
         char = raw[index]
-        if mark == '"' and char == "\\" and index + 1 < len(raw):
+        if quote == '"' and char == "\\" and index + 1 < len(raw):
             found = _HEX.match(raw, index)
             word += chr(int(found[1], 16)) if found else _ESCAPES.get(raw[index + 1], raw[index + 1])
             index = found.end() if found else index + 2
-        elif mark == "'" and raw.startswith("\\'", index):
+        elif quote == "'" and raw.startswith("\\'", index):
             word, index = word + "'", index + 2
-        elif mark and char == mark:
+        elif quote and char == quote:
             if raw[index + 1 : index + 2].strip(SPACES):
                 raise ValueError("[REDIS_TEXT_AFTER_QUOTE] has text right after a closing quote")
             return word, index + 1
-        elif not mark and char in _ENDS:
+        elif not quote and char in _ENDS:
             return word, index
         else:
-            opens = not mark and char in "\"'"
-            word, mark, index = (word, char, index + 1) if opens else (word + char, mark, index + 1)
-    if mark:
+            opens = not quote and char in "\"'"
+            word, quote, index = (word, char, index + 1) if opens else (word + char, quote, index + 1)
+    if quote:
         raise ValueError("[REDIS_QUOTE_UNCLOSED] has a quote that is not closed")
     return word, index
 
@@ -80,7 +80,7 @@ def directives(text):
 
 
 def value(text, name, default=None):
-    """Return the last value of a directive of one argument, as the server would take it."""
+    """Return the arguments of the last occurrence of a directive, joined with spaces."""
     found = [args for key, args, _line in directives(text) if key == name and args]
     return " ".join(found[-1]) if found else default
 
@@ -97,17 +97,17 @@ def only(text, names):
 
 
 def replicaof(text):
-    """Return whom the file makes the server a replica of, as "address port"; '' where it starts as a primary."""
+    """Return the configured primary as "address port", or "" if the server starts as a primary."""
     found = value(text, "replicaof", value(text, "slaveof", ""))
     return "" if found.lower() == "no one" else found.lower().replace(". ", " ")
 
 
 def with_server_lines(text, on_disk, follow=None, ours=()):
-    """Return our text with the lines that the server keeps in the file on disk.
+    """Return the generated `text` plus the server-owned lines of the file `on_disk`.
 
-    The `default` user is not one of them: CONFIG REWRITE writes it beside requirepass, and the hash of an old password
-    would win over a new requirepass. Nor are those of `ours`, whose lines are in our text.
-    `follow` says whom to be a replica of instead of the file, '' to be a primary.
+    The line for `default` is dropped: CONFIG REWRITE adds it, and its old password hash would override a new
+    requirepass. The lines of the users in `ours` are dropped because `text` contains them. `follow` overrides the
+    file's replicaof with an endpoint, or with "" for a primary.
     """
     if follow is not None:
         text += f"replicaof {follow}\n" if follow else ""
@@ -121,7 +121,7 @@ def with_server_lines(text, on_disk, follow=None, ours=()):
 
 
 def paths(text):
-    """Return {path: where its links lead on this machine} of what the server writes by this configuration."""
+    """Return {path: path with symlinks resolved} for the files and directories that the server writes."""
     found = {name: value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
     files = [value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]

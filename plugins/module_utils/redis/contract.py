@@ -1,4 +1,4 @@
-"""What a deployment is, and what its servers and Sentinels report."""
+"""Types for a deployment and for the state that its instances and Sentinels report."""
 
 from __future__ import annotations
 
@@ -12,31 +12,31 @@ class _Node(typing.TypedDict):
 
 
 class Node(_Node, total=False):
-    # its other door, plain or with TLS: what others may still know it by
+    # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
     other: str
 
 
 class Deployment(typing.TypedDict, total=False):
-    """It is empty for an instance of its own. `me` and `initial` are endpoints, "address port"."""
+    """Empty for a standalone instance. `me` and `initial` are endpoints in the form "address port"."""
 
     name: str
     mode: str
     # The name under which Sentinels monitor it.
     monitor: str
-    # a level of redis/tls.py
+    # one of LEVELS in redis/tls.py
     tls: str
     me: str | None
     initial: str | None
     nodes: list[Node]
     sentinels: list[Node]
-    # of a cluster: how many replicas each primary has
+    # replicas per primary, in a cluster
     replicas: int
 
 
 class User(typing.TypedDict):
     name: str
     rules: str
-    # the file with the password of a program, or the digests of the passwords of anybody else
+    # A local service has a password file in `path`. Other users have password hashes in `digests`.
     path: str
     digests: list[str]
 
@@ -46,7 +46,7 @@ class _Answers(typing.TypedDict):
 
 
 class NodeState(_Answers, total=False):
-    """Offsets are in bytes of the replication stream; one that does not answer has a `why` alone."""
+    """Offsets are bytes of the replication stream. An unreachable instance has only `answers` and `why`."""
 
     why: str
     role: str
@@ -56,7 +56,7 @@ class NodeState(_Answers, total=False):
     loading: bool
     offset: int
     keys: int
-    # the identity of its data, and the one before it was promoted, valid up to the offset `shared`
+    # the current and the previous replication ID; the latter is valid up to the offset `shared`
     history: list[str | None]
     shared: int
     # see DataSet in data_sets.py
@@ -70,7 +70,7 @@ class NodeState(_Answers, total=False):
     replicas: list[str]
     version: str
     run_id: str
-    # as a switchover looks at them
+    # only observed for a switchover
     settings: dict[str, int]
 
 
@@ -80,22 +80,22 @@ class ReplicaSeen(typing.TypedDict):
     flags: list[str]
 
 
-class _Watches(_Answers):
+class _MonitorState(_Answers):
     primary: str | None
     flags: list[str]
     replicas: list[str]
 
 
-class SentinelState(_Watches, total=False):
+class SentinelState(_MonitorState, total=False):
     why: str
-    # as a switchover looks at them: what it would make of a failover; an empty `quorum` is a good one
+    # only observed for a switchover; `quorum` is the error of SENTINEL CKQUORUM, or "" on success
     quorum: str
     tilt: bool
     knows: dict[str, ReplicaSeen]
 
 
 class View(typing.TypedDict):
-    """Each by its endpoint."""
+    """The states of a deployment's instances and Sentinels, by endpoint."""
 
     nodes: dict[str, NodeState]
     sentinels: dict[str, SentinelState]

@@ -1,10 +1,8 @@
-"""Which instance of a deployment is walked: a replica that has its data, or a primary that has no such replica.
+"""Elect the instance to scan: a synchronized replica, or the primary if it has none. A cluster elects one per shard.
 
-In a cluster that is one of each shard, which has no keys in common with the others.
-
-Each instance decides for itself. With the deployment's password it asks the others how they are. A program that has no
-password for them knows less: who refuses a stranger is there, and may be without a link. Then the primary, which knows
-who is online, is walked unless the first by name is, so that there is always one.
+Each instance decides locally. With the deployment's password, it queries the replication state of the others. Without
+it, a replica can only tell that a peer is up, not whether it is in sync. The primary knows which replicas are online,
+so it elects itself unless the first replica by name is online. At least one instance is therefore always elected.
 """
 
 import socket
@@ -20,7 +18,7 @@ SECONDS = 2
 
 
 class Election(typing.NamedTuple):
-    """`mine` says whether this instance is walked, `why` why or why not; `role` is primary or replica."""
+    """`mine` is whether this instance is elected, `role` is "primary" or "replica", and `why` is the reason."""
 
     mine: bool
     role: str
@@ -28,51 +26,54 @@ class Election(typing.NamedTuple):
 
 
 def observe_shard(client):
-    """Return the cluster_nodes.Shard of a server, None where it is in no cluster; `client` is one of redis-py."""
+    """Return the server's cluster_nodes.Shard, or None outside a cluster. `client` is a redis-py client."""
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
     return cluster_nodes.shard(client.execute_command("CLUSTER", "NODES").decode())
 
 
 def with_its_keys(nodes, shard):
-    """Return those of the nodes of a deployment that have the keys of a shard; all of them where there is none."""
-    return [node for node in nodes if _endpoint(node) in shard.members] if shard else nodes
+    """Return the nodes that belong to the shard, or all nodes if `shard` is None."""
+    return [node for node in nodes if _get_endpoint(node) in shard.members] if shard else nodes
 
 
 def elect(replication, me, nodes, in_sync=None, is_up=None):
-    """Decide for the instance `me` by its INFO replication; `nodes` are {host, address, port} of the deployment.
+    """Return the Election for the host `me`, given its INFO replication and the deployment's [{host, address, port}].
 
-    `in_sync` tells of a node whether it is a replica that has its data, None where there is no password to ask with.
+    `in_sync(node)` returns whether a node is a synchronized replica. Pass None if no password is available.
     """
     others = sorted((node for node in nodes if node["host"] != me), key=lambda each: each["host"])
     if replication["role"] == "master":
-        return _primary(replication, me, others, in_sync)
+        return _elect_on_primary(replication, me, others, in_sync)
     if not loaded(replication):
-        return Election(False, "replica", f"{me} has no link to its primary, or still loads its data")
+        return Election(False, "replica", f"{me} is disconnected from its primary or still loading its data")
     primary = endpoint_key(replication["master_host"], replication["master_port"])
     comes_before = in_sync or is_up or answers
     for node in others:
-        if node["host"] < me and _endpoint(node) != primary and comes_before(node):
-            return Election(False, "replica", f"the replica {node['host']} is walked, which comes before {me}")
+        if node["host"] < me and _get_endpoint(node) != primary and comes_before(node):
+            return Election(False, "replica", f"the replica {node['host']} is scanned because it sorts before {me}")
     return Election(True, "replica", f"{me} is a replica")
 
 
-def _primary(replication, me, others, in_sync):
+def _elect_on_primary(replication, me, others, in_sync):
     if not others:
         return Election(True, "primary", f"{me} is the only server")
     if in_sync:
-        yields, why = any(map(in_sync, others)), "no replica of it is online"
+        defers, why = any(map(in_sync, others)), "none of its replicas is online"
     else:
-        # the others yield to the first as long as it answers, whether it has a link or not
+        # The other replicas defer to the first one whenever it responds, even if its replication link is down.
         first = others[0]
-        yields, why = _endpoint(first) in _online(replication), f"{first['host']} is no replica of it that is online"
-    if yields:
-        return Election(False, "primary", f"{me} is primary, and a replica is walked")
+        defers, why = (
+            _get_endpoint(first) in _list_online_replicas(replication),
+            f"{first['host']} is not one of its online replicas",
+        )
+    if defers:
+        return Election(False, "primary", f"{me} is primary, and a replica is scanned instead")
     return Election(True, "primary", f"{me} is primary, and {why}")
 
 
-def _online(replication):
-    """Return the places of a primary's replicas that have their data: one that loads it has acknowledged nothing."""
+def _list_online_replicas(replication):
+    """Return the endpoints of a primary's synchronized replicas. A replica that is still loading has offset 0."""
     attached = [value for key, value in replication.items() if key.startswith("slave") and key[5:].isdigit()]
     return {
         endpoint_key(each["ip"], each["port"])
@@ -82,24 +83,24 @@ def _online(replication):
 
 
 def loaded(replication):
-    """Whether a replica has a link to its primary, and its data."""
+    """Whether a replica's link is up and its synchronization has finished."""
     return replication.get("master_link_status") == "up" and not int(replication.get("master_sync_in_progress", 0))
 
 
 def endpoint_key(address, port):
-    """Return where an instance is reached, as one word."""
+    """Return the normalized endpoint, "address port"."""
     return Endpoint(address, port).key()
 
 
-def _endpoint(node):
+def _get_endpoint(node):
     return endpoint_key(node["address"], node["port"])
 
 
 def sync_probe(password, user=None):
-    """Return what asks a node, by a password of the whole deployment, whether it is a replica that has its data."""
+    """Return a function that logs in to a node and returns whether it is a synchronized replica."""
 
     def in_sync(node):
-        # one that is gone is not waited for: redis-py may try several times
+        # Fail fast if the node is down: redis-py may retry several times.
         if not answers(node):
             return False
         try:
@@ -113,7 +114,7 @@ def sync_probe(password, user=None):
 
 
 def answers(node):
-    """Whether a server answers there, be it that it refuses a stranger."""
+    """Whether the node responds to PING, even if only with NOAUTH."""
     address, port = node["address"], int(node["port"])
     ca_file = trust.authorities(address, port)
     try:

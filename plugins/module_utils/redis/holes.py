@@ -1,39 +1,39 @@
-"""Which known holes a package of Redis has, by its version and its own changelog. Pure.
+"""Find the known vulnerabilities of a Redis package from its version and changelog. Pure.
 
-It imports nothing of the toolkit: the program that tells those who watch has it beside it.
+This module is installed on hosts with the metrics job, so it imports nothing else from the collection.
 """
 
 import re
 
-# Packages that bring a server, and the programs of the same names.
+# The server packages, which are also the names of their binaries.
 SERVERS = ("redis-server", "redis-sentinel")
 
 
-def open_in(advisories, version, closed):
-    """Return the advisories that a package has not closed.
+def open_in(advisories, version, fixed_ids):
+    """Return the advisories that affect a package version.
 
-    `version` is that of the package, `closed` the ids that its changelog names. Without one, nobody can tell what a
-    distribution has put into a release; those of packages.redis.io are as released.
+    `fixed_ids` are the CVE IDs in the package's changelog, or None if it has none. Without a changelog, a
+    distribution's backports are unknown and nothing is reported. Packages from packages.redis.io have no backports.
     """
     release = re.match(r"(?:\d+:)?(\d+)\.(\d+)\.(\d+)", version)
-    if not release or (closed is None and not re.search(r"-\d+rl\d", version)):
+    if not release or (fixed_ids is None and not re.search(r"-\d+rl\d", version)):
         return []
     number = tuple(map(int, release.groups()))
-    unclosed = [
-        each for each in advisories if each["id"] not in (closed or ()) and (each["fixed"] or closed is not None)
+    unpatched = [
+        each for each in advisories if each["id"] not in (fixed_ids or ()) and (each["fixed"] or fixed_ids is not None)
     ]
-    return [each for each in unclosed if _has(number, each)]
+    return [each for each in unpatched if _is_affected(number, each)]
 
 
-def _has(number, advisory):
-    """Whether a release has a hole that some were the first of their series to be without; a newer series is."""
-    first = {tuple(parts[:2]): parts[2] for parts in map(_parts, advisory["fixed"])}
-    if number[:2] < tuple(_parts(advisory.get("since", "0.0"))):
+def _is_affected(number, advisory):
+    """Whether a release is affected. `fixed` lists the first fixed release of each series; newer series are safe."""
+    first_fixed = {tuple(parts[:2]): parts[2] for parts in map(_parse_version, advisory["fixed"])}
+    if number[:2] < tuple(_parse_version(advisory.get("since", "0.0"))):
         return False
-    if number[:2] in first:
-        return number[2] < first[number[:2]]
-    return not first or number[:2] < max(first)
+    if number[:2] in first_fixed:
+        return number[2] < first_fixed[number[:2]]
+    return not first_fixed or number[:2] < max(first_fixed)
 
 
-def _parts(text):
+def _parse_version(text):
     return [int(part) for part in text.split(".")]

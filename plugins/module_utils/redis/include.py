@@ -1,4 +1,4 @@
-"""What a redis.conf includes: read as the server reads it, so that what stands there counts as said."""
+"""Expand the include directives of a redis.conf as the server does."""
 
 import contextlib
 import glob
@@ -7,83 +7,86 @@ import os
 from ..host import folders
 from . import conf as redis_conf
 
-# The server itself gives up at a depth that no person writes; a file that includes itself goes on for ever.
+# The maximum nesting depth, which stops include cycles.
 DEPTH = 16
-# What must not stand in an included file: it decides about the part of the instance, the inventory has to be checked
-# for it, or CONFIG REWRITE would write it into the server's own file too, which then has it twice at its next start.
+# {directive: remedy} for directives that are forbidden in included files. They determine the instance's role, need
+# inventory validation, or would be duplicated in the main file by CONFIG REWRITE.
 NOT_THERE = {
-    "replicaof": "leave it out, the servers know who is primary",
-    "slaveof": "leave it out, the servers know who is primary",
-    "cluster-enabled": "leave it out, and write redis_mode",
-    "daemonize": "leave it out, systemd runs the server",
-    "supervised": "leave it out, systemd runs the server",
-    "user": "write redis_users",
+    "replicaof": "remove it, because Cistern manages replication",
+    "slaveof": "remove it, because Cistern manages replication",
+    "cluster-enabled": "remove it and set redis_mode",
+    "daemonize": "remove it, because systemd runs the server",
+    "supervised": "remove it, because systemd runs the server",
+    "user": "move the user to redis_users",
     **dict.fromkeys(
         ("aclfile", "loadmodule", "rename-command", "tls-port", "tls-replication", "tls-cluster"),
-        "write it into redis_config",
+        "move it to redis_config",
     ),
 }
 
 
 class Unreadable(Exception):
-    """An included file that the server could not read, or that says what must not stand there."""
+    """An included file that the server could not read, or that contains a forbidden directive."""
 
 
-def expanded(text, user=None, inside=()):
-    """Return the text with every included file in place of its line, as the server takes it, which runs as `user`.
+def expanded(text, user=None, parents=()):
+    """Return the text with each include line replaced by the file's content. `user` is the server's OS account.
 
-    A pattern stands for all files that it fits, in their order; none is no error (since 7.0; src/config.c,
-    loadServerConfig). Raises Unreadable.
+    A glob pattern expands to all matching files in sorted order, and may match none (since Redis 7.0; loadServerConfig
+    in src/config.c). Raises Unreadable.
     """
-    where = inside[-1] if inside else ""
+    current_file = parents[-1] if parents else ""
     lines = []
     for number, line in enumerate(redis_conf.lines_of(text), 1):
         name, words = next(((name, args or []) for name, args, _line in redis_conf.directives(line)), ("", []))
-        if inside and name in NOT_THERE:
-            raise Unreadable(f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {where} line {number} has {name}: {NOT_THERE[name]}")
+        if parents and name in NOT_THERE:
+            raise Unreadable(
+                f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {current_file} line {number} must not set {name}: "
+                f"{NOT_THERE[name]}"
+            )
         if name == "include" and len(words) == 1:
-            if inside and not os.path.isabs(words[0]):
+            if parents and not os.path.isabs(words[0]):
                 raise Unreadable(
-                    f"[REDIS_INCLUDE_RELATIVE_PATH] {where} line {number} includes {words[0]}: where that lies "
-                    "depends on where the server is "
-                    "started; write the whole path"
+                    f"[REDIS_INCLUDE_RELATIVE_PATH] {current_file} line {number} includes the relative path "
+                    f"{words[0]}, which depends on the server's working directory; use an absolute path"
                 )
-            lines += [_included(path, user, inside) for path in _paths(words[0])]
+            lines += [_read_included(path, user, parents) for path in _expand_pattern(words[0])]
         else:
             lines.append(line + "\n")
     return "".join(lines)
 
 
-def locate_lines(path, text, inside=()):
+def locate_lines(path, text, parents=()):
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
     for number, line in enumerate(redis_conf.lines_of(text), 1):
         yield path, number, line
         pattern = redis_conf.value(line, "include") if "include" in line.lower() else None
-        for included in _paths(pattern) if pattern and path not in inside else ():
+        for included in _expand_pattern(pattern) if pattern and path not in parents else ():
             with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
-                yield from locate_lines(included, file.read(), (*inside, path))
+                yield from locate_lines(included, file.read(), (*parents, path))
 
 
-def _paths(pattern):
+def _expand_pattern(pattern):
     return sorted(glob.glob(pattern)) if glob.has_magic(pattern) else [pattern]
 
 
-def _included(path, user, inside):
+def _read_included(path, user, parents):
     path = os.path.normpath(path)
-    if path in inside or len(inside) >= DEPTH:
-        raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself, by way of {' and '.join(inside)}")
-    origin = f"{path}, which {f'{inside[-1]} includes' if inside else 'include in redis_config names'},"
+    if path in parents or len(parents) >= DEPTH:
+        raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself through {' and '.join(parents)}")
+    origin = f"{path} ({f'included by {parents[-1]}' if parents else 'include in redis_config'})"
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
             text = file.read()
     except OSError as error:
         raise Unreadable(
-            f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); write that file, or take "
-            "the include out"
+            f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); create the file or remove the "
+            "include"
         ) from error
-    closed = folders.unreadable(path, user) if user else ""
-    if closed:
+    reason = folders.unreadable(path, user) if user else ""
+    if reason:
         raise Unreadable(
-            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {closed}; let {user} read it"
+            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make it readable for "
+            f"{user}"
         )
-    return expanded(text, user, (*inside, path))
+    return expanded(text, user, (*parents, path))

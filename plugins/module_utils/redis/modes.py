@@ -1,4 +1,4 @@
-"""What a mode of a deployment is: the one place that knows the modes by their names. A new one is a row."""
+"""The deployment modes and their properties. Other code tests these properties instead of mode names."""
 
 import typing
 
@@ -9,17 +9,17 @@ NODES = "any node of the cluster"
 
 class Mode(typing.NamedTuple):
     name: str
-    # one instance is primary, the others have its data
+    # one instance is the primary, and all others replicate it
     replicated: bool
-    # Sentinels know who is primary, and promote a replica
+    # Sentinels track the primary and perform failovers
     has_sentinels: bool
     # keys are divided among several primaries
     has_slots: bool
-    # its instances have to reach one another
+    # the instances connect to each other
     linked: bool
     client: str
-    # a primary with replicas has one of them take its part before it restarts; else it restarts behind them, as it is
-    hands_over: bool
+    # a primary with replicas is switched over before a restart; otherwise it restarts in place, after its replicas
+    switches_over_for_restart: bool
 
 
 STANDALONE = Mode("standalone", False, False, False, False, SERVER, False)
@@ -32,12 +32,12 @@ _MODES = (
 NAMES = tuple(mode.name for mode in _MODES)
 LINKED = tuple(mode.name for mode in _MODES if mode.linked)
 DIVIDED = tuple(mode.name for mode in _MODES if mode.has_slots)
-# What the inventory says may be anything, and is refused where it is validated.
+# Stands for an invalid redis_mode until validation rejects it.
 UNKNOWN = Mode("", False, False, False, False, "", False)
 
 
 def of(name):
-    """Return the mode of this name; of one that there is not, what has none of all that."""
+    """Return the mode with this name, or UNKNOWN."""
     return next((mode for mode in _MODES if mode.name == name), UNKNOWN)
 
 

@@ -1,4 +1,4 @@
-"""What a redis.conf means: reported by a shadow of the installed server, which reads the file and serves nobody."""
+"""Validate and normalize a redis.conf with a temporary server that listens only on a private Unix socket."""
 
 import contextlib
 import functools
@@ -17,12 +17,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
-# What the shadow must not take from the file, with the value that the server has where the file says nothing.
-# They are compared as the file spells them.
-_NOT_IN_SHADOW = {
+# {directive: default} for directives that the temporary server must not apply. Their values come from the file's text.
+_NOT_APPLIED = {
     "port": "6379",
     "tls-port": "0",
-    # it would read certificates, which may only just be made
+    # These would load certificates, which may not exist yet.
     "tls-replication": "no",
     "tls-cluster": "no",
     "unixsocket": "",
@@ -36,24 +35,24 @@ _NOT_IN_SHADOW = {
     "syslog-enabled": "no",
     "maxclients": "10000",
 }
-# Lines that the shadow leaves out: they act, or they are the server's own.
-_LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_IN_SHADOW}
+# Directives that are not passed to the temporary server.
+_LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 
 
 def meaning(text, users=()):
-    """Return {directive: value} of a configuration as the installed server takes it, defaults included.
+    """Return {directive: value} as the installed server parses a configuration, including defaults.
 
-    `users` are {name: rules}; what the server makes of them stands under "user NAME". Raises Unusable where the server
-    refuses.
+    `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Raises Unusable if the
+    server rejects the configuration.
     """
     return reported(text, users)[1]
 
 
 def reported(text, users=()):
-    """Return (version, settings): what the installed server is, and the meaning of a configuration.
+    """Return (installed version, settings), with the settings as in parse_settings().
 
-    A shadow of the server reads the file, opens a socket in a folder of its own, and answers CONFIG GET: units, aliases
-    and defaults are the server's business, not ours. It takes about 20 ms. Raises Unusable where the server refuses.
+    The server itself resolves units, aliases and defaults, which takes about 20 ms. Raises Unusable if it rejects the
+    configuration.
     """
     found: dict = {}
     text = _expand_includes(text)
@@ -64,10 +63,10 @@ def reported(text, users=()):
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl = redis_acl_file.for_shadow(redis_acl_file.read(acl_file, redis_server.USER)) if acl_file else ""
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
-    version, known = _reported(redis_conf.without(text, _LEFT_OUT), rules, (acl_file, acl))
+    version, known = _query_cached(redis_conf.without(text, _LEFT_OUT), rules, (acl_file, acl))
     settings = dict(known)
-    for name, default in _NOT_IN_SHADOW.items():
-        settings[name] = _as_reported(name, " ".join(found[name][-1])) if name in found else default
+    for name, default in _NOT_APPLIED.items():
+        settings[name] = _normalize_value(name, " ".join(found[name][-1])) if name in found else default
     return version, settings
 
 
@@ -84,62 +83,62 @@ def _expand_includes(text):
 
 
 @functools.cache
-def _reported(text, rules, acl):
-    """What a shadow is and reports of all it can know; a second look, after a change, asks for most of it again."""
+def _query_cached(text, rules, acl):
+    """Return (version, settings) from a temporary server. Cached, because the observation repeats after a change."""
     folder = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
-        return _query_shadow(folder, text, lambda client: _running(client, dict(rules)), acl=acl)
+        return _query_temporary_server(folder, text, lambda client: _running(client, dict(rules)), acl=acl)
     finally:
-        # what is left of it holds no secret, and is no reason to fail for
+        # The directory contains no secrets, so a failed cleanup is harmless.
         shutil.rmtree(folder, ignore_errors=True)
 
 
 def of_a_sentinel(users):
-    """Return what a Sentinel of this machine makes of {name: rules}."""
+    """Return {name: normalized rules} as the installed Sentinel parses {name: rules}."""
     folder = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
-        return _query_shadow(folder, "", lambda client: redis_users.meanings(client, users), ["--sentinel"])
+        return _query_temporary_server(folder, "", lambda client: redis_users.meanings(client, users), ["--sentinel"])
     finally:
         shutil.rmtree(folder, ignore_errors=True)
 
 
 def _running(client, users):
     meanings = {redis_users.KEY + name: text for name, text in redis_users.meanings(client, users).items()}
-    return _version(client), {**redis_server.running(client), **meanings}
+    return _read_version(client), {**redis_server.running(client), **meanings}
 
 
-def _version(client):
+def _read_version(client):
     try:
         return client.info("server")["redis_version"]
-    except redis_server.RedisError:  # a file on disk may have renamed the command; ours may not
+    except redis_server.RedisError:  # An existing configuration may have renamed INFO.
         return redis_server.version_of(redis_server.BINARY)
 
 
-def _as_reported(name, text):
+def _normalize_value(name, text):
     """Return a value of the file as CONFIG GET would report it."""
-    if name == "dir":  # the server asks the kernel where it is, and that knows no links
+    if name == "dir":  # The server reports getcwd(), which resolves symlinks.
         return os.path.realpath(text)
     if name == "unixsocketperm":
         return text.lstrip("0") or "0"
     return text.lower() if text.lower() in ("yes", "no") else text
 
 
-def _query_shadow(folder, text, query, options=(), acl=("", "")):
+def _query_temporary_server(folder, text, query, options=(), acl=("", "")):
     account = pwd.getpwnam(redis_server.USER)
     socket = os.path.join(folder, "socket")
     acl_file, acl = acl
-    users = _unnamed(acl) if acl else None
-    given = f"/proc/self/fd/{users}"
-    # with users of a file, requirepass is nobody's password
+    users = _create_memory_file(acl) if acl else None
+    acl_path = f"/proc/self/fd/{users}"
+    # With an ACL file, requirepass is ignored.
     password = "" if acl else redis_conf.value(text, "requirepass")
-    text += f"aclfile {given}\n" if acl else ""
+    text += f"aclfile {acl_path}\n" if acl else ""
     text += f'port 0\nunixsocket {socket}\nunixsocketperm 700\ndir {folder}\nlogfile ""\n'
     os.chown(folder, account.pw_uid, account.pw_gid)
-    # a machine may have a Sentinel and no server
+    # A host may have only the Sentinel package.
     program = redis_server.SENTINEL if options else redis_server.BINARY
-    with _given(folder, text, account, options) as (source, words):
-        shadow = subprocess.Popen(
-            # a run that is killed takes it along
+    with _pass_config(folder, text, account, options) as (source, words):
+        server = subprocess.Popen(
+            # Terminate the server if the module is killed.
             ["setpriv", "--pdeathsig", "KILL", program, *words],
             stdin=source,
             stdout=subprocess.PIPE,
@@ -160,32 +159,33 @@ def _query_shadow(folder, text, query, options=(), acl=("", "")):
                     return query(client)
                 except OSError:
                     pass
-            if shadow.poll() is not None:
-                output = shadow.stdout.read() if shadow.stdout else ""
+            if server.poll() is not None:
+                output = server.stdout.read() if server.stdout else ""
                 if acl:
-                    redis_acl_file.refuse_complaint(output, given, acl_file)
+                    redis_acl_file.refuse_complaint(output, acl_path, acl_file)
                 raise Unusable(_complaint(output))
             time.sleep(0.002)
-        raise Unusable("it does not answer within 4 s")
+        raise Unusable("the temporary server did not respond within 4 s")
     finally:
-        shadow.kill()
-        shadow.communicate()
+        server.kill()
+        server.communicate()
         if users is not None:
             os.close(users)
 
 
-def _unnamed(text):
-    """Return a file without a name: digests of passwords lie on no disk, also where a run is killed."""
+def _create_memory_file(text):
+    """Return the descriptor of an in-memory file, so that password hashes never reach the disk."""
     descriptor = os.memfd_create("users")
     os.write(descriptor, text.encode("utf-8", "surrogateescape"))
     return descriptor
 
 
 @contextlib.contextmanager
-def _given(folder, text, account, options):
-    """How the shadow gets its configuration, (stdin, arguments): from a file without a name, since it has passwords.
+def _pass_config(folder, text, account, options):
+    """Yield (stdin, arguments) that pass the configuration to the temporary server.
 
-    A run that is killed then leaves none behind. Sentinel wants a file with a name; what it is asked has no secret.
+    The file contains passwords, so it is unlinked and cannot outlive a killed run. Sentinel requires a named file, but
+    its configuration contains no secrets.
     """
     if options:
         path = os.path.join(folder, "sentinel.conf")
@@ -201,7 +201,7 @@ def _given(folder, text, account, options):
 
 
 def _complaint(output):
-    """Return what the server says of a file it refuses, secrets hidden."""
+    """Return the error message from the server's output, with secrets masked."""
     lines = [line for line in output.splitlines() if line.strip() and not re.match(r"\d+:\S+ \d+ \w+ \d{4} ", line)]
     shown = [
         re.sub(r"^>>> '(.*)'$", lambda found: ">>> " + redis_conf.masked(found.group(1)).strip(), line)

@@ -1,8 +1,6 @@
-"""Who is primary of a deployment: observed at its servers and Sentinels, decided from what they report.
+"""Query the instances and Sentinels of a deployment, and determine its primary.
 
-An endpoint is where an instance is reached by the others, as "address port". A deployment is
-{name, mode, me, initial, nodes, sentinels}: `me` and `initial` are endpoints, `nodes` and `sentinels` are lists of
-{host, address, port}. What is seen of it is a view, {nodes, sentinels}, each {endpoint: its state}.
+An endpoint is the "address port" at which other members reach an instance. See contract.py for Deployment and View.
 """
 
 import time
@@ -22,21 +20,21 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
     View,
 )
 
-# An answer takes milliseconds; a host that does not answer must not hold a run up.
+# Seconds. Replies take milliseconds, and an unreachable host must not delay the run.
 TIMEOUT = 2
 # Reasons for a settled Decision.
-NAMED_BY_SENTINELS = "the Sentinels say so"
-HAS_REPLICAS = "its replicas say so"
+NAMED_BY_SENTINELS = "the Sentinels report it as the primary"
+HAS_REPLICAS = "it has replicas"
 PROMOTED = "it was promoted"
-AWAITED_BY_REPLICAS = "its replicas wait for it"
-ONLY_ONE_WITH_KEYS = "it alone holds keys"
-FIRST_DAY = "nobody is primary yet"
+AWAITED_BY_REPLICAS = "the replicas are waiting for an unreachable primary"
+ONLY_ONE_WITH_KEYS = "it is the only instance with keys"
+FIRST_DAY = "no primary exists yet"
 
 
 class Decision(typing.NamedTuple):
-    """`primary` is an endpoint, None where nobody can say; not `settled` means that the servers are about to change it.
+    """`primary` is an endpoint, or None if unknown. `settled` is false while the primary is about to change.
 
-    `named` is what the Sentinels name, settled or not.
+    `named` is the endpoint that the Sentinels report, whether settled or not.
     """
 
     primary: typing.Optional[str]
@@ -46,7 +44,7 @@ class Decision(typing.NamedTuple):
 
 
 def endpoint_key(address, port) -> str:
-    """Return where an instance is reached, as one word."""
+    """Return the normalized endpoint, "address port"."""
     return Endpoint(address, port).key()
 
 
@@ -64,32 +62,32 @@ def names(deployment: Deployment) -> dict[str, str]:
     return {endpoint_of(node): node["host"] for node in deployment["nodes"]}
 
 
-# -- what the servers say
+# -- Observation
 
 
 def view(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
-    """Ask every instance and every Sentinel, all at once.
+    """Query all instances and Sentinels in parallel.
 
-    `own` is the state of the instance on this machine, None where it does not run; it is not observed over the net.
+    `own` is the NodeState of the local instance, which is not queried, or None if it is stopped.
     """
     nodes = [node for node in deployment["nodes"] if endpoint_of(node) != deployment["me"]]
     with ThreadPoolExecutor(max_workers=16) as pool:
         states = pool.map(lambda node: observe_node(node, passwords), nodes)
         sentinels = pool.map(
-            # one whose password is only just being changed may still have that of the instances
+            # During a password change, a Sentinel may still use the instances' password.
             lambda each: observe_sentinel(each, monitor_name(deployment), [sentinel_password, *passwords]),
             deployment["sentinels"],
         )
         found = {endpoint_of(node): state for node, state in zip(nodes, states)}
         found_sentinels = {endpoint_of(each): state for each, state in zip(deployment["sentinels"], sentinels)}
     if deployment["me"]:
-        silent: NodeState = {"answers": False, "why": "it does not run"}
-        found[deployment["me"]] = own or silent
+        stopped: NodeState = {"answers": False, "why": "it is not running"}
+        found[deployment["me"]] = own or stopped
     return redis_tls.by_one_door({"nodes": found, "sentinels": found_sentinels}, deployment)
 
 
 def observe_node(node: Node, passwords) -> NodeState:
-    """Return the state of an instance, {answers: False, why} where it does not."""
+    """Return the state of an instance, or {answers: False, why} if it is unreachable."""
     try:
         client = redis_server.reach(node["address"], node["port"], passwords, TIMEOUT)
         return node_state(client.info())
@@ -98,10 +96,7 @@ def observe_node(node: Node, passwords) -> NodeState:
 
 
 def node_state(info) -> NodeState:
-    """Return what INFO reports of an instance's part in a deployment; offsets are in bytes of the replication stream.
-
-    `history` is the identity of its data, and the one before it was promoted, valid up to the offset `shared`.
-    """
+    """Convert the reply to INFO into a NodeState."""
     replica = info["role"] == "slave"
     attached = [info[key] for key in info if key.startswith("slave") and key[5:].isdigit()]
     return {
@@ -121,7 +116,7 @@ def node_state(info) -> NodeState:
 
 
 def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
-    """Return the state of a deployment by a Sentinel; `primary` is None where it does not watch it."""
+    """Return a Sentinel's state for the monitor `name`. `primary` is None if it has no such monitor."""
     try:
         client = redis_server.reach(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
         try:
@@ -139,22 +134,22 @@ def observe_sentinel(sentinel: Node, name, passwords) -> SentinelState:
         return {"answers": False, "why": str(error), "primary": None, "flags": [], "replicas": []}
 
 
-# -- what follows
+# -- Evaluation
 
 
 def decide(deployment: Deployment, seen: View) -> Decision:
-    """Return who is primary: as the Sentinels say, or else the servers; as the inventory says only on the first day."""
-    knowing = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
-    if knowing:
-        return _by_sentinels(deployment, seen, knowing)
-    return _by_servers(deployment, seen)
+    """Determine the primary from the Sentinels, else from the instances. Only a new deployment uses the inventory."""
+    monitoring = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
+    if monitoring:
+        return _determine_from_sentinels(deployment, seen, monitoring)
+    return _determine_from_servers(deployment, seen)
 
 
-def _by_sentinels(deployment: Deployment, seen: View, knowing) -> Decision:
+def _determine_from_sentinels(deployment: Deployment, seen: View, monitoring) -> Decision:
     hosts = names(deployment)
-    primaries = sorted({state["primary"] for state in knowing.values()})
+    primaries = sorted({state["primary"] for state in monitoring.values()})
     names_text = ", ".join(hosts.get(each, each) for each in primaries)
-    if any("failover_in_progress" in state["flags"] for state in knowing.values()):
+    if any("failover_in_progress" in state["flags"] for state in monitoring.values()):
         return Decision(
             None, False, f"[SENTINEL_FAILOVER_IN_PROGRESS] a failover of {deployment['name']} is in progress"
         )
@@ -170,35 +165,35 @@ def _by_sentinels(deployment: Deployment, seen: View, knowing) -> Decision:
         return Decision(
             None,
             True,
-            f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels of {deployment['name']} name {primary}, which "
-            "the inventory lacks",
+            f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels of {deployment['name']} report the primary {primary}, "
+            "which is not in the inventory",
         )
     state = seen["nodes"][primary]
     if state["answers"] and state["role"] != "primary":
         return Decision(
             None,
             False,
-            f"[SENTINEL_PROMOTION_PENDING] the Sentinels of {deployment['name']} name {names_text}, which is "
-            "not primary yet",
+            f"[SENTINEL_PROMOTION_PENDING] the Sentinels of {deployment['name']} report {names_text} as the primary, "
+            "but it is still a replica",
         )
     if not state["answers"]:
-        # also where its Sentinels have not noticed yet
+        # This also applies before the Sentinels have noticed the failure.
         why = (
-            f"[SENTINEL_FAILOVER_PENDING] the primary {names_text} of {deployment['name']} does not answer "
-            f"({state['why']}), and a failover is due"
+            f"[SENTINEL_FAILOVER_PENDING] the primary {names_text} of {deployment['name']} is unreachable "
+            f"({state['why']}), and a failover is expected"
         )
         return Decision(None, False, why, primary)
     return Decision(primary, True, NAMED_BY_SENTINELS, primary)
 
 
-def _by_servers(deployment: Deployment, seen: View) -> Decision:
+def _determine_from_servers(deployment: Deployment, seen: View) -> Decision:
     nodes = {endpoint: state for endpoint, state in seen["nodes"].items() if state["answers"]}
     if any(state.get("is_recovery_source") for state in nodes.values()):
         why = f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is copying the data of a replica"
         return Decision(None, False, why)
-    follows = {state["of"] for state in nodes.values() if state["role"] == "replica"}
+    upstreams = {state["of"] for state in nodes.values() if state["role"] == "replica"}
     primaries = [endpoint for endpoint, state in nodes.items() if state["role"] == "primary"]
-    followed = [endpoint for endpoint in primaries if endpoint in follows or nodes[endpoint]["replicas"]]
+    followed = [endpoint for endpoint in primaries if endpoint in upstreams or nodes[endpoint]["replicas"]]
     if len(followed) > 1:
         hosts = names(deployment)
         both = " and ".join(hosts[endpoint] for endpoint in sorted(followed))
@@ -209,40 +204,45 @@ def _by_servers(deployment: Deployment, seen: View) -> Decision:
         return Decision(None, False, why)
     if followed:
         return Decision(followed[0], True, HAS_REPLICAS)
-    if follows:
-        # they wait for a primary that does not answer; one that has their data was promoted in its place
+    if upstreams:
+        # The replicas' primary is unreachable. A primary that shares their replication ID was promoted in its place.
         waiting = {each for state in nodes.values() if state["role"] == "replica" for each in state["history"][:1]}
         promoted = [endpoint for endpoint in primaries if waiting & set(nodes[endpoint]["history"])]
         if len(promoted) == 1:
             return Decision(promoted[0], True, PROMOTED)
-        known = follows & set(seen["nodes"])
+        known = upstreams & set(seen["nodes"])
         return Decision(known.pop() if len(known) == 1 else None, True, AWAITED_BY_REPLICAS)
-    holding = [endpoint for endpoint in primaries if nodes[endpoint]["keys"]]
-    if len(holding) == 1:
-        return Decision(holding[0], True, ONLY_ONE_WITH_KEYS)
+    with_keys = [endpoint for endpoint in primaries if nodes[endpoint]["keys"]]
+    if len(with_keys) == 1:
+        return Decision(with_keys[0], True, ONLY_ONE_WITH_KEYS)
     return Decision(deployment["initial"], True, FIRST_DAY)
 
 
 def out_of_sync(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
-    """Return what keeps a deployment from losing an instance for a moment, as sentences; none means that it may.
+    """Return the replication problems that make a restart or switchover unsafe, as coded messages.
 
-    A replica is in line when it has its data, its link to the primary is up, and it is at most `behind` bytes back.
+    A replica is in sync if it has loaded its data, its link is up, and it lags by at most `behind` bytes.
     """
     hosts, problems = names(deployment), []
-    primary_state = seen["nodes"].get(primary, {"answers": False, "why": "nobody can say who is primary"})
+    primary_state = seen["nodes"].get(primary, {"answers": False, "why": "the primary is unknown"})
     if not primary_state["answers"] or primary_state["role"] != "primary":
-        return [f"[REDIS_PRIMARY_UNAVAILABLE] the primary {hosts.get(primary, primary)} does not answer as such"]
+        return [
+            f"[REDIS_PRIMARY_UNAVAILABLE] the primary {hosts.get(primary, primary)} is unreachable or is no longer a "
+            "primary"
+        ]
     for endpoint, state in seen["nodes"].items():
         if endpoint == primary:
             continue
         if not state["answers"]:
-            problems.append(f"[REDIS_REPLICA_UNREACHABLE] {hosts[endpoint]} does not answer ({state['why']})")
+            problems.append(f"[REDIS_REPLICA_UNREACHABLE] {hosts[endpoint]} is unreachable ({state['why']})")
         elif state["loading"] or state["syncs"]:
-            problems.append(f"[REDIS_REPLICA_LOADING] {hosts[endpoint]} still loads its data")
+            problems.append(f"[REDIS_REPLICA_LOADING] {hosts[endpoint]} is still loading its data")
         elif state["role"] != "replica" or state["of"] != primary:
             problems.append(f"[REDIS_REPLICA_DETACHED] {hosts[endpoint]} is not a replica of {hosts[primary]}")
         elif not state["link"]:
-            problems.append(f"[REDIS_REPLICA_LINK_DOWN] {hosts[endpoint]} has no link to its primary {hosts[primary]}")
+            problems.append(
+                f"[REDIS_REPLICA_LINK_DOWN] {hosts[endpoint]} is disconnected from its primary {hosts[primary]}"
+            )
         elif primary_state["offset"] - state["offset"] > behind:
             problems.append(
                 f"[REDIS_REPLICA_LAGGING] {hosts[endpoint]} is {primary_state['offset'] - state['offset']} bytes "
@@ -251,24 +251,26 @@ def out_of_sync(deployment: Deployment, seen: View, primary, behind=1 << 20) -> 
     return problems
 
 
-def settle(look, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
-    """Look until the servers agree on a primary, at most so long. Returns (what was seen, the decision)."""
-    until = time.monotonic() + seconds
+def settle(observe_view, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
+    """Poll `observe_view()` until the primary is settled, for up to `seconds`. Return the last view and decision."""
+    deadline = time.monotonic() + seconds
     while True:
-        seen = look()
+        seen = observe_view()
         decision = decide(deployment, seen)
-        if decision.settled or time.monotonic() > until:
+        if decision.settled or time.monotonic() > deadline:
             return seen, decision
         time.sleep(0.5)
 
 
-def wait_in_sync(look, deployment: Deployment, primary, seconds):
-    """Wait until every instance is in line; raise TimeoutError that says what is not."""
-    until = time.monotonic() + seconds
+def wait_in_sync(observe_view, deployment: Deployment, primary, seconds):
+    """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError with the remaining problems."""
+    deadline = time.monotonic() + seconds
     while True:
-        problems = out_of_sync(deployment, look(), primary)
+        problems = out_of_sync(deployment, observe_view(), primary)
         if not problems:
             return
-        if time.monotonic() > until:
-            raise TimeoutError(f"[REDIS_SYNC_TIMEOUT] after {seconds} s: {'; '.join(problems)}")
+        if time.monotonic() > deadline:
+            raise TimeoutError(
+                f"[REDIS_SYNC_TIMEOUT] replication is not in sync after {seconds} s: {'; '.join(problems)}"
+            )
         time.sleep(0.2)

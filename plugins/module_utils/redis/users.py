@@ -1,8 +1,8 @@
-"""Users that a run makes on a server: programs of its machine, and those that the inventory declares.
+"""The ACL users that Cistern manages: those of local services, and those declared in the inventory.
 
-A user is {name, rules, path, digests}: the rules in the server's own spelling, and for a program of the machine the
-file with its password, which is made here at random and is root's alone. Of any other the SHA-256 of its passwords is
-known, and nothing else. A user of another name stays, unless it is one of the `former` users.
+A user is {name, rules, path, digests}, with `rules` in ACL syntax. A local service has a random password, generated on
+the host and stored in the root-only file `path`. For other users, only the SHA-256 hashes of the passwords are known.
+Unmanaged users are kept unless they are listed in `former`.
 """
 
 import hashlib
@@ -15,43 +15,43 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import client a
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import login as redis_login
 
-# What a module takes of a user.
+# The argument spec of a user.
 OPTIONS = {
     "name": {"type": "str", "required": True},
     "rules": {"type": "str", "required": True},
     "path": {"type": "path", "default": ""},
     "digests": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
-# A user that is called so is ours, and goes when nobody wants it any more.
+# Users with this prefix belong to Cistern and are removed when no longer needed.
 PREFIX = "cistern-"
-# As whom the toolkit logs in where `default` is off; it has the same password.
+# The user that Cistern logs in as when `default` is disabled. It has the same password.
 ADMIN = redis_login.ADMIN
-# Replicas and nodes of a cluster, and Sentinels, there.
+# The users of replicas, cluster nodes and Sentinels when `default` is disabled.
 REPLICA, SENTINEL = PREFIX + "replica", PREFIX + "sentinel"
-# Among the former users: every one that is not wanted.
+# In the list of users to remove, matches every undeclared user.
 ALL = "*"
-# The one as whom the toolkit, replicas and Sentinels log in; redis_password is its own.
+# Cistern, replicas and Sentinels normally log in as this user, with redis_password.
 DEFAULT = "default"
-# What it is where nobody may be it. Redis 6.0 asks for its rights when a client logs in by HELLO, as the newer ones of
-# redis-py do (ACLCheckCommandPerm in src/acl.c).
+# The rules of a disabled `default` user. Redis 6.0 checks its permissions when a client logs in with HELLO, as recent
+# versions of redis-py do (ACLCheckCommandPerm in src/acl.c).
 CLOSED = "off +hello"
-# In a mapping of settings, a user stands under this and its name.
+# In a settings dictionary, a user's key is this prefix plus its name.
 KEY = "user "
-# What a server makes of rules that it does not take, before its own words.
+# Prefixes the server's error message in place of the normalized rules.
 REFUSED = "(refused)"
-# Beside the rules of a user whose password has still to be made, so that they equal nobody's.
+# Appended to the rules of a user whose password is not generated yet, so that they always compare as different.
 NOBODY = " (without a password)"
 FILE = {"owner": "root", "group": "root", "mode": "0600"}
 
 
 def password(path):
-    """Return the password in a file, '' where there is none yet."""
+    """Return the password in a file, or "" if the file does not exist."""
     found = files.observe([path])[path]
     return found["text"].strip() if found else ""
 
 
 def missing(users):
-    """Return the users whose password is not there, or is another's to read."""
+    """Return the names of service users whose password file is missing or has the wrong owner or mode."""
     programs = [user for user in users if user["path"]]
     found = files.observe([user["path"] for user in programs])
     return [
@@ -62,7 +62,7 @@ def missing(users):
 
 
 def make(path):
-    """Make the password where there is none. Two instances of a machine may do so at once: the first one's counts."""
+    """Generate a password file if it is missing. If two instances on a host race, the first password wins."""
     folders.make(os.path.dirname(path))
     if os.path.exists(path) and not password(path):
         os.unlink(path)
@@ -80,14 +80,14 @@ def make(path):
 
 
 def rules(user):
-    """Return the words that make a user what it should be, for a server and for its file."""
+    """Return a user's rules and password hashes as a list, for ACL SETUSER or a configuration line."""
     text = password(user["path"]) if user["path"] else ""
     digests = [hashlib.sha256(text.encode()).hexdigest()] if text else user.get("digests", [])
     return ["on", *[f"#{digest}" for digest in digests], *user["rules"].split()]
 
 
 def of_version(users, version):
-    """Return the users as a server of this version takes them: before 6.2 there are no rules of channels."""
+    """Return the users with rules that this version supports. Channel rules require Redis 6.2."""
     if not version or redis_server.series(version) >= [6, 2]:
         return users
     return [
@@ -97,32 +97,32 @@ def of_version(users, version):
 
 
 def line(user):
-    """Return the line of a server's file."""
+    """Return the user's line for redis.conf or an ACL file."""
     return " ".join(["user", user["name"], *rules(user)])
 
 
 def ours(names, users, former=()):
-    """Return the names that a run decides about: those it wants, those it wanted once, and the former ones."""
-    gone = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
-    return sorted((gone | {user["name"] for user in users}) - {DEFAULT})
+    """Return the names of the managed users: all of `users`, and the existing `names` that must be removed."""
+    removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
+    return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
 
 
 def in_file(text):
-    """Return {name: words} of the users in the text of a file."""
+    """Return {name: list of rules} for the user lines in a configuration."""
     return {args[0]: args[1:] for key, args, _line in redis_conf.directives(text) if key == "user" and args}
 
 
 def of_server(client):
-    """Return {name: meaning} of the users that a server has."""
+    """Return {name: normalized rules} for a server's users."""
     found = {}
     for entry in client.execute_command("ACL", "LIST"):
         _user, name, *words = entry.split()
-        found[name] = _meaning(words)
+        found[name] = _normalize(words)
     return found
 
 
 def meanings(client, rules_of):
-    """Return what a server makes of {key: rules}. It must be a shadow: each becomes its user for a moment."""
+    """Return {key: normalized rules} for {key: rules}. Use only on a temporary server: this creates a user."""
     found = {}
     for key, words in rules_of.items():
         try:
@@ -133,13 +133,13 @@ def meanings(client, rules_of):
     return found
 
 
-def _meaning(words):
-    """The server lists commands in an order that differs between its processes, and not always what is the default."""
+def _normalize(words):
+    """Sort the rules and drop sanitize-payload. Their order differs between processes, and defaults may be omitted."""
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 
 
 def differ(wanted, running):
-    """Return the steps that make users of a running server so; both are mappings that hold users under KEY."""
+    """Return the steps that turn the users in the `running` settings into those in `wanted`. See KEY."""
     return [
         {"do": "user" if text else "remove user", "name": key[len(KEY) :]}
         for key, text in sorted(wanted.items())
@@ -148,7 +148,7 @@ def differ(wanted, running):
 
 
 def apply(step, users, client):
-    """Take one step about a user."""
+    """Apply a step that creates, changes or removes a user, or generates its password."""
     user: dict = next((each for each in users if each["name"] == step["name"]), {})
     if step["do"] == "make password":
         make(user["path"])

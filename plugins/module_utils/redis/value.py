@@ -1,9 +1,9 @@
-"""Whether two servers have the same value of a key.
+"""Compare the value of a key between two servers.
 
-It imports nothing of the toolkit: programs on hosts have it beside them.
+DUMP is unsuitable: hash table order depends on a per-process seed, and encoding and compression depend on settings.
+Values are therefore read with the command for their type, and unordered types are sorted.
 
-DUMP would not tell: a hash table has the order of a seed that each process draws, and whether a value is compact, or
-compressed, comes of settings. So a value is read as its type is, and what has no order is sorted.
+This module is installed on hosts, so it imports nothing else from the collection.
 """
 
 import hashlib
@@ -19,9 +19,9 @@ READS = {
 
 
 def digest(call, key):
-    """Return the digest of a value, '' where it is not there, is that of a module, or becomes another type meanwhile.
+    """Return a hash of a key's value, or "" if the key is missing, has a module type, or changes its type meanwhile.
 
-    `call(*words)` asks one server; digests compare that were asked by the same kind of client.
+    `call(*words)` runs a command on one server. Only hashes obtained with the same client library are comparable.
     """
     kind = call("TYPE", key)
     kind = kind.decode() if isinstance(kind, bytes) else kind
@@ -30,16 +30,18 @@ def digest(call, key):
     command, *more = READS[kind]
     try:
         value = call(command, key, *more)
-    except Exception as error:  # each client has its own
+    except Exception as error:  # The exception class depends on the client library.
         if "WRONGTYPE" not in str(error):
             raise
         return ""
     if not value and value != b"" and value != "":
         return ""
-    return hashlib.sha256(repr((kind, _ordered(kind, value))).encode("utf-8", "surrogateescape")).hexdigest()[:32]
+    return hashlib.sha256(repr((kind, _sort_unordered(kind, value))).encode("utf-8", "surrogateescape")).hexdigest()[
+        :32
+    ]
 
 
-def _ordered(kind, value):
+def _sort_unordered(kind, value):
     if kind == "hash":
         return sorted(value.items() if isinstance(value, dict) else zip(value[::2], value[1::2]))
     return sorted(value) if kind == "set" else value

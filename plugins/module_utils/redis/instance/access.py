@@ -1,4 +1,4 @@
-"""Who may come in to a Redis instance, and by which of its doors: what to do so that it is as wanted. Pure."""
+"""Plan the changes to an instance's ACL users and TLS settings. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -12,13 +12,13 @@ INSTEAD = (redis_users.ADMIN, redis_users.REPLICA, redis_users.SENTINEL)
 
 
 class StillInUse(Refused):
-    """`default` is to be closed, and clients come by it: no instance of the deployment may begin with that."""
+    """Clients still use the `default` user, so it must not be disabled on any instance of the deployment."""
 
 
 def doors(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps before TLS is set: a server reads a new certificate when it is told its path again.
+    """Return the steps that precede a TLS change. Setting a certificate's path again makes the server reload it.
 
-    Sentinels would turn replicas back that follow their primary by its other door: they wait until they change, too.
+    Sentinels would revert a replica that switches to its primary's other port, so their reconfiguration is suspended.
     """
     steps: list[Step] = []
     if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
@@ -31,10 +31,10 @@ def doors(want: Want, have: Have, running: Settings, drift) -> list[Step]:
 
 
 def steps(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps about users of a running server.
+    """Return the steps that change the users of a running server.
 
-    In a run that lets `default` in again, those who took its place stay: Sentinels and other replicas still log in as
-    them, and this connection has. The next run takes them away.
+    A run that enables `default` again keeps the users that replaced it, because Sentinels, replicas and this connection
+    still use them. The next run removes them.
     """
     found = users(have, running)
     if want["default_user"] and (want["default_returns"] or not have["default_on"]):
@@ -43,7 +43,7 @@ def steps(want: Want, have: Have, running: Settings, drift) -> list[Step]:
 
 
 def default(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps about who may log in as `default`, beyond what a changed requirepass does by itself."""
+    """Return the steps that set the password of `default` where changing requirepass is not enough."""
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:
@@ -51,29 +51,28 @@ def default(want: Want, have: Have, running: Settings, drift) -> list[Step]:
             return []
         same = redis_acl_file.digest(want["password"]) in state["digests"] and "requirepass" not in drift
         step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
-        # a password that the server has forgotten would come back from the file at its next start
+        # A password that was removed only at runtime would be loaded from the file at the next start.
         return [] if same and not have["open"] and not have["forgotten"] else step
     if (have["open"] or have["former"]) and "requirepass" not in drift and not running.get("aclfile"):
-        # by ACL SETUSER; a requirepass that is the same would change nothing
+        # This needs ACL SETUSER: setting requirepass to its current value has no effect.
         return [{"do": "default password"}]
     return []
 
 
 def switch(want: Want, have: Have) -> list[Step]:
-    """Return the step that lets `default` in or closes it, once the users are there that take its place."""
+    """Return the step that enables or disables `default`. It must follow the creation of the replacement users."""
     if have["default_on"] == want["default_user"]:
         return []
     if have["by_default"]:
         raise StillInUse(
-            "[ACL_DEFAULT_USER_IN_USE] redis_default_user: is off, and clients are logged in as default, "
-            f"from {', '.join(have['by_default'])}; "
-            "give them a user of redis_users first"
+            "[ACL_DEFAULT_USER_IN_USE] Cannot disable the default user (redis_default_user): clients from "
+            f"{', '.join(have['by_default'])} are logged in as default. Switch them to a user in redis_users first"
         )
     return [{"do": "open default" if want["default_user"] else "close default"}]
 
 
 def users(have: Have, running: Settings) -> list[Step]:
-    """Return the steps about local users; with a file of their own, the server keeps them there once it uses that."""
+    """Return the steps for the managed users, including the update of the ACL file if there is one."""
     steps = redis_users.differ(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
         return steps + users_of_the_file(have)

@@ -1,4 +1,4 @@
-"""Take one step of a plan for a Redis instance. No thinking here: that is redis/instance/plan.py."""
+"""Apply the steps that redis/instance/plan.py has planned."""
 
 import os
 import time
@@ -30,9 +30,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan i
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_next_settings
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
-# A replica that starts has its link up within seconds; one that needs all data anew says that it syncs.
+# A restarted replica reconnects within seconds, unless it needs a full synchronization.
 IN_SYNC_SECONDS = 120
-# They change within a second of each other, unless one of them takes no part in the run.
+# How long to wait for other replicas to switch ports. They do so within a second, unless they are not in the run.
 OTHERS_SECONDS = 5
 FULL_SYNC_TIMEOUT_SECONDS = 3600
 # In addition to the time for the final save and for waiting for replicas.
@@ -40,11 +40,11 @@ SHUTDOWN_TIMEOUT_SECONDS = 60
 STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
-def take_steps(steps: list[Step], want: Want, have: Have, planned, link: Link):
-    """Take the steps; a restart only while the whole deployment is in line, and until it is so again.
+def take_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
+    """Apply the steps. Before and after a restart, wait until the whole deployment is in sync.
 
-    `planned(want, link)` returns what there is by then and the steps that are left, after a switchover; `link` is the
-    connection to the server. Raises RuntimeError.
+    `replan(want, link)` returns the new state and steps after a switchover. `link` holds the connection to the server.
+    Raises RuntimeError.
     """
     if want["restart"]:
         wait_in_sync(want, have, link, seconds=30)
@@ -57,20 +57,20 @@ def take_steps(steps: list[Step], want: Want, have: Have, planned, link: Link):
             cause = with_default("[HOST_STEP_FAILED]", error)
             raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
         if step["do"] == "switch over":
-            have, left = planned(want, link)
-            take_steps(restarts(left, want), want, have, planned, link)
+            have, remaining = replan(want, link)
+            take_steps(restarts(remaining, want), want, have, replan, link)
             return
     if want["restart"]:
         wait_in_sync(want, have, link)
 
 
 def apply(step: Step, want: Want, have: Have, link: Link):
-    """Take one step."""
+    """Apply one step."""
     do = step["do"]
     if do == "kernel":
         kernel.apply(step["name"], step["want"])
     elif do in ("write", "remove"):
-        files.write_once(_file(step, want, have), step.get("modified"))
+        files.write_once(_build_file(step, want, have), step.get("modified"))
     elif do == "reload units":
         systemd.do("daemon-reload")
     elif do == "enable":
@@ -81,7 +81,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "rewrite aof":
         persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
-        _set(step["want"], want, have, link)
+        _set_config(step["want"], want, have, link)
     elif do == "append only":
         redis_server.switch_append_only(link.client or _reconnect(want), step["to"])
     elif do == "make password":
@@ -90,16 +90,16 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         redis_users.apply(step, want["users"], link.client or _reconnect(want))
     elif do == "default password":
         if have["acl_file"]:
-            # what cannot be kept is not begun
+            # Make sure that the ACL file is writable before changing the password.
             _save_users(link.client, have["acl_file"])
         rules = ["resetpass", "#" + redis_acl_file.digest(want["password"])]
         link.client.execute_command("ACL", "SETUSER", redis_acl_file.USER, *rules)
     elif do == "certificate" and want["certificate"]:
         certificate.install(want["certificate"], redis_server.USER)
     elif do == "read certificates":
-        _set({name: (have["running"] or {})[name] for name in CERTIFICATES}, want, have, link)
+        _set_config({name: (have["running"] or {})[name] for name in CERTIFICATES}, want, have, link)
     elif do == "leave alone":
-        _leave_alone(want)
+        _suspend_sentinel_reconfiguration(want)
     elif do == "write users":
         _write_users(want, step["path"])
     elif do == "close default":
@@ -113,7 +113,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         _save_users(link.client or _reconnect(want), step["path"])
     elif do == "replicate":
         if step["have"].split(" ")[0] == step["of"].split(" ")[0]:
-            _follow_after_others(want["deployment"], step["of"], have["passwords"])
+            _wait_for_preceding_replicas(want["deployment"], step["of"], have["passwords"])
         link.client.execute_command("REPLICAOF", *step["of"].split(" "))
     elif do == "reconnect":
         endpoint_change.reconnect(step, want, have, link.client)
@@ -124,7 +124,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
 
 
 def _switch_over(want: Want, have: Have):
-    # few runs need them, and the host of each would compile five more files
+    # Import lazily: few runs switch over, and every host would otherwise compile five more files.
     deployment = want["deployment"]
     if modes.of_deployment(deployment).has_slots:
         from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_failover
@@ -136,10 +136,10 @@ def _switch_over(want: Want, have: Have):
     redis_switchover.switch(deployment, have["passwords"], want["sentinel_password"])
 
 
-def _follow_after_others(deployment, primary, passwords):
-    """Wait until the replicas before it in the inventory follow by the other door of the primary, as far as they come.
+def _wait_for_preceding_replicas(deployment, primary, passwords):
+    """Wait briefly until the replicas that precede this one in the inventory have switched to the primary's new port.
 
-    All at once they would leave it without any for a moment, in which it refuses writes (min-replicas-to-write).
+    If all switched at once, the primary would have no replica and would reject writes (min-replicas-to-write).
     """
     nodes = {redis_topology.endpoint_of(node): node for node in deployment["nodes"]}
     before = {*list(nodes)[: list(nodes).index(deployment["me"])]} - {primary}
@@ -149,8 +149,8 @@ def _follow_after_others(deployment, primary, passwords):
         time.sleep(0.05)
 
 
-def _leave_alone(want: Want):
-    """Have each Sentinel turn no replica back, at whichever door it answers; one that is gone acts no more, either."""
+def _suspend_sentinel_reconfiguration(want: Want):
+    """Stop the Sentinels from reconfiguring replicas. Try both ports of each Sentinel, and skip unreachable ones."""
     for each in want["deployment"]["sentinels"]:
         for endpoint in (redis_topology.endpoint_of(each), each.get("other", "")):
             try:
@@ -160,18 +160,18 @@ def _leave_alone(want: Want):
                     "SENTINEL", "SET", redis_topology.monitor_name(want["deployment"]), *redis_tls.PATIENT
                 )
             except (ValueError, OSError, redis_server.WrongPassword, redis_server.RedisError):
-                # another instance may have done it before
+                # Another instance may already have done this.
                 continue
 
 
 def _write_users(want: Want, path):
     text = redis_acl_file.with_ours(redis_acl_file.read(path), want["users"], want["former_users"])
-    there = files.observe([path])[path] or {}
-    files.write({**there, "path": os.path.realpath(path), "content": text})
+    existing = files.observe([path])[path] or {}
+    files.write({**existing, "path": os.path.realpath(path), "content": text})
 
 
-def _set(values, want: Want, have: Have, link: Link):
-    """Set directives of the running server. Told the path of a certificate, be it the same, it reads the file."""
+def _set_config(values, want: Want, have: Have, link: Link):
+    """Apply settings with CONFIG SET. Setting a certificate path, even an unchanged one, reloads the file."""
     began = time.time()
     redis_server.set_live(link.client, values, have["running_version"])
     if {*CERTIFICATES} & {*values}:
@@ -183,35 +183,34 @@ def _save_users(client, path):
         client.execute_command("ACL", "SAVE")
     except redis_server.RedisError as error:
         raise RuntimeError(
-            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}): its folder must be one that "
-            f"{redis_server.USER} may write to, "
-            "and that the unit lets it write to (ReadWritePaths); /etc/redis is both"
+            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}). Its directory must be writable for "
+            f"{redis_server.USER} and listed in the unit's ReadWritePaths, as /etc/redis is"
         ) from error
 
 
-def _file(step: Step, want: Want, have: Have):
+def _build_file(step: Step, want: Want, have: Have):
     if step["path"] != want["conf"]["path"]:
         return next(file for file in want["files"] if file["path"] == step["path"])
     on_disk = have["files"][step["path"]]
     text = want["conf"]["content"] or ""
     if "appendonly" in step:
         text = redis_conf.without(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
-    # with a file of their own, users must not be in redis.conf
+    # With an ACL file, redis.conf must not contain users.
     text += "".join(redis_users.line(user) + "\n" for user in want["users"] if not have["acl_file"])
     text += "" if want["default_user"] else f"user {redis_users.DEFAULT} {redis_users.CLOSED}\n"
-    follow = step.get("replicaof")
+    primary = step.get("replicaof")
     if on_disk is None:
-        return {**want["conf"], "content": redis_conf.with_server_lines(text, "", follow)}
-    there = on_disk["text"] or ""
-    if redis_conf.MARK not in there and not files.as_packaged(step["path"], there):
-        # an operator wrote it by hand: kept once, beside ours
+        return {**want["conf"], "content": redis_conf.with_server_lines(text, "", primary)}
+    existing = on_disk["text"] or ""
+    if redis_conf.MARK not in existing and not files.as_packaged(step["path"], existing):
+        # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not os.path.exists(original):
-            files.write({**want["conf"], "path": original, "content": there})
-    had = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
-    before = redis_acl_file.with_users(there, had, have["acl_file"])
-    ours = redis_users.ours(redis_users.in_file(before), want["users"], want["former_users"])
-    return {**want["conf"], "content": redis_conf.with_server_lines(text, before, follow, ours)}
+            files.write({**want["conf"], "path": original, "content": existing})
+    previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
+    before = redis_acl_file.with_users(existing, previous_acl_file, have["acl_file"])
+    managed_users = redis_users.ours(redis_users.in_file(before), want["users"], want["former_users"])
+    return {**want["conf"], "content": redis_conf.with_server_lines(text, before, primary, managed_users)}
 
 
 def _reconnect(want: Want):
@@ -276,7 +275,7 @@ def _restart_unit(unit, pid, log, stop_seconds):
 
 
 def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
-    """Wait until the whole deployment is in line, so that the next of its instances may go."""
+    """Wait until the whole deployment is in sync, so that the next instance can be restarted."""
     deployment = want["deployment"]
     if deployment and modes.of_deployment(deployment).has_slots:
         nodes = redis_cluster.Nodes(deployment["nodes"], have["passwords"])
@@ -287,7 +286,7 @@ def wait_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):
 
 
 def wait_linked(client, seconds=60):
-    """Wait until this instance, if it is a replica, has the data of its primary; copying it may take long."""
+    """If this instance is a replica, wait until it has synchronized with its primary. Raises TimeoutError."""
     until, sync_deadline = time.monotonic() + seconds, time.monotonic() + FULL_SYNC_TIMEOUT_SECONDS
     while True:
         state = redis_topology.node_state(client.info())
@@ -302,7 +301,7 @@ def wait_linked(client, seconds=60):
             until = time.monotonic() + seconds
         if time.monotonic() > until:
             raise TimeoutError(
-                f"[REDIS_REPLICA_LINK_TIMEOUT] after {seconds} s it has no link to its primary {state['of']}; its "
-                "log says why"
+                f"[REDIS_REPLICA_LINK_TIMEOUT] the replica has not connected to its primary {state['of']} after "
+                f"{seconds} s; see its log"
             )
         time.sleep(0.2)

@@ -1,4 +1,4 @@
-"""What is wanted of an instance, what there is, and what is done about it."""
+"""Types for the desired state (Want), the observed state (Have) and the steps of a Redis instance."""
 
 from __future__ import annotations
 
@@ -12,8 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
 
-# Values as CONFIG GET has them. Local users stand among them under "user NAME", with what the server makes of their
-# rules.
+# Values as CONFIG GET reports them, plus each managed user's normalized rules under the key "user NAME".
 Settings = dict[str, typing.Any]
 
 
@@ -29,24 +28,24 @@ class Want(typing.TypedDict):
     addresses: list[str]
     port: int
     password: str
-    # directives that a version cannot change while it runs: of each series, and of the one at hand where it is planned
+    # directives that require a restart: {release series: list}, or during planning the list for the current version
     immutable: typing.Any
-    # {other name: name}
+    # {alias: directive}
     aliases: dict[str, str]
     # lines of `conf` that included files may override
     baseline: list[str]
     # reasons why redis_conf_template was refused
     template_errors: list[str]
     users: list[User]
-    # names of those that go, or redis_users.ALL
+    # names of the users to remove, or redis_users.ALL
     former_users: list[str]
     deployment: Deployment
-    # empty where the server speaks no TLS
+    # empty without TLS
     certificate: Certificate | None
     sentinel_password: str
-    # whether anybody may log in as `default`
+    # whether the user `default` is enabled
     default_user: bool
-    # whether this run has let it in again
+    # whether this run has enabled it again
     default_returns: bool
     phase: str
     restart: bool
@@ -60,10 +59,10 @@ class Have(typing.TypedDict):
     unit: UnitState
     kernel: dict[str, str]
     container: bool
-    # of the installed program, and of the one that runs
+    # the installed version and the running version
     version: str
     running_version: str | None
-    # what redis.conf will mean, what the one on disk means, what runs
+    # the settings of the new redis.conf, of the existing one, and of the running server
     wanted: Settings
     on_disk: Settings | None
     running: Settings | None
@@ -86,38 +85,38 @@ class Have(typing.TypedDict):
     data_origin: str
     passwords: list[str | None]
     descriptors: int
-    # what the server says of the last time that it wrote its data
+    # the INFO persistence status fields that report a failure
     unsaved: dict[str, str]
-    # whom the file makes it a replica of; '' for a primary, None where the file is not ours
+    # the primary in redis.conf; "" for a primary, None if Cistern did not write the file
     replicaof: str | None
-    # its own part in the deployment, and what all of that is
+    # the state of this instance, the states of all members, and the resulting primary
     state: NodeState | None
     seen: View | None
     decision: Decision | None
-    # what it says of its cluster, where it is a node of one
+    # this node's view, in cluster mode
     node: NodeView | None
     no_password: list[str]
     acl_file: str
     acl_default: dict | None
-    # whether the file lets `default` in by a password that the running server knows no more
+    # whether the ACL file has a password for `default` that the running server no longer accepts
     forgotten: bool
-    # whether the running server lets `default` in by another password, too, as in a rotation that was taken back
+    # whether the running server accepts a second password for `default`, for example after a reverted rotation
     former: bool
-    # whether the file has the users that a run decides about as they should be; it counts where no server reads it yet
+    # whether the managed users in the ACL file are up to date; relevant only until a server uses the file
     acl_users: bool
     wrong_default: bool
-    # whether the running server lets `default` in; and from where such clients are connected, where that is to end
+    # whether `default` is enabled on the running server and, if it is to be disabled, the addresses of its clients
     default_on: bool
     by_default: list[str]
-    # from where clients are connected without TLS, beside which the server speaks it
+    # addresses of clients that still connect without TLS although the server offers it
     plain: list[str]
     risks: list[str]
-    # why a certificate is due, or ''; the same of the one that programs of the machine show
+    # why the server certificate and the local services' client certificate must be issued, or ""
     certificate: str
     client_certificate: str
-    # whether there is another certificate, or are other CAs, than the running server has read
+    # whether the certificate or the CAs have changed since the server loaded them
     unread: bool
-    # addresses at which it answers without a password
+    # addresses at which the server accepts commands without a password
     open: list[str]
     # risks of the plan that the operator has confirmed; set by the guard
     confirmed: list[Risk]
@@ -133,11 +132,11 @@ class Step(_Do, total=False):
     name: str
     to: str
     of: str
-    # values of settings by name, or one of the kernel or of the deployment
+    # the old and new value: {directive: value}, a kernel setting, or a primary
     have: typing.Any
     want: typing.Any
     why: list[str]
-    # of a file: the time that it keeps, and lines that are not as they are wanted yet
+    # for a file: the modification time to preserve, and overrides for these directives
     modified: float
     replicaof: str
     appendonly: str

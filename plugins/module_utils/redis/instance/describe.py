@@ -1,4 +1,4 @@
-"""What is reported of a Redis instance: its steps as sentences, its differences as a diff; secrets hidden."""
+"""Messages and diffs for the steps of a Redis instance, with secrets masked."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of
@@ -15,35 +15,35 @@ FILES_AND_UNITS = {
     "start": "[UNIT_START] start {unit}",
 }
 DOORS = {
-    "read certificates": "[TLS_RELOAD_CERTIFICATES] make the server read its certificates again",
-    "leave alone": "[SENTINEL_SUSPEND_RECONFIGURATION] make the Sentinels leave {name} alone until its servers have "
-    "changed doors",
+    "read certificates": "[TLS_RELOAD_CERTIFICATES] reload the TLS certificates",
+    "leave alone": "[SENTINEL_SUSPEND_RECONFIGURATION] stop the Sentinels from reconfiguring the replicas of "
+    "{name} while they switch ports",
 }
 USERS = {
-    "make password": "[ACL_GENERATE_PASSWORD] make the password of the user {name}",
-    "user": "[ACL_SET_USER] set the user {name} while running",
+    "make password": "[ACL_GENERATE_PASSWORD] generate a password for the user {name}",
+    "user": "[ACL_SET_USER] create or update the user {name}",
     "remove user": "[ACL_REMOVE_USER] remove the user {name}",
-    "open default": "[ACL_ENABLE_DEFAULT_USER] let the user default log in",
-    "close default": "[ACL_DISABLE_DEFAULT_USER] let nobody log in as default any more",
-    "default password": "[ACL_SET_DEFAULT_PASSWORD] set the password of the user default while running",
-    "save users": "[ACL_SAVE_FILE] make the server write {path}",
-    "write users": "[ACL_WRITE_FILE] write the users of the inventory into {path}",
+    "open default": "[ACL_ENABLE_DEFAULT_USER] enable the default user",
+    "close default": "[ACL_DISABLE_DEFAULT_USER] disable the default user",
+    "default password": "[ACL_SET_DEFAULT_PASSWORD] set the password of the default user",
+    "save users": "[ACL_SAVE_FILE] save the users to {path}",
+    "write users": "[ACL_WRITE_FILE] write the inventory's users to {path}",
 }
 
 
 def describe(step: Step) -> str:
-    """Return the step as one line for people, secrets hidden."""
+    """Return the message for a step, with secrets masked."""
     do = step["do"]
     if do == "set":
         pairs = [
             f"{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
             for name, value in step["want"].items()
         ]
-        return "[REDIS_SET_CONFIG] set while running: " + ", ".join(pairs)
+        return "[REDIS_SET_CONFIG] set at runtime: " + ", ".join(pairs)
     if do in ("restart", "report"):
-        verb = "[UNIT_RESTART] restart" if do == "restart" else "[REDIS_RESTART_PENDING] waits for a restart of"
-        return f"{verb} {step['unit']}: {', '.join(step['why'])}" + (
-            ", its keys kept in a snapshot" if "carry" in step else ""
+        action = "[UNIT_RESTART] restart" if do == "restart" else "[REDIS_RESTART_PENDING] pending restart of"
+        return f"{action} {step['unit']}: {', '.join(step['why'])}" + (
+            ", preserving its keys in a temporary snapshot" if "carry" in step else ""
         )
     if do == "replicate":
         return f"[REDIS_ATTACH_REPLICA] replicate {step['of']} (was {step['have']})"
@@ -57,36 +57,35 @@ def describe(step: Step) -> str:
         return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {text_of(step['why'][0])}"
     if do == "client certificate":
         return (
-            "[TLS_INSTALL_CLIENT_CERTIFICATE] give the programs of the machine a certificate: "
+            "[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: "
             f"{text_of(step['why'][0])}"
         )
     if do == "append only":
-        return f"[REDIS_SWITCH_AOF] switch appendonly to {step['to']} while running, keeping every key"
+        return f"[REDIS_SWITCH_AOF] set appendonly to {step['to']} at runtime, keeping all keys"
     if do == "kernel":
         return f"[HOST_SET_KERNEL_PARAMETER] set {step['name']}: {step['have']} -> {step['want']}"
     if do == "write" and step.get("replicaof"):
-        return f"[FILE_WRITE] write {step['path']}, a replica of {step['replicaof']}"
+        return f"[FILE_WRITE] write {step['path']} with replicaof {step['replicaof']}"
     if do == "write" and "appendonly" in step:
-        return f"[FILE_WRITE] write {step['path']}, appendonly still {step['appendonly']}"
+        return f"[FILE_WRITE] write {step['path']}, temporarily keeping appendonly {step['appendonly']}"
     return FILES_AND_UNITS[do].format(**step)
 
 
 def notes(want: Want, have: Have) -> list[str]:
-    """Return what differs and is not ours: in a container the kernel is the machine's, an ACL file its writer's."""
+    """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
     found = have["risks"] + replication_risks.describe_recovery(want, have)
     if not have["container"]:
         return found
     return found + [
-        f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and "
-        f"should be {value}: "
-        "set it on the machine that runs this container"
+        f"[HOST_KERNEL_PARAMETER_UNMANAGED] {name} is {have['kernel'].get(name, 'not readable')} and should be "
+        f"{value}: set it on the container's host"
         for name, value in want["kernel"].items()
         if not kernel.enough(name, have["kernel"].get(name, "0"), value)
     ]
 
 
 def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
-    """Return the entries of --diff: files, and the values of the running server."""
+    """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in [want["conf"], *want["files"]]}
     found = [
         files.diff(wanted[path], have["files"][path], redis_conf.masked)

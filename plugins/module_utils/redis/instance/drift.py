@@ -1,4 +1,4 @@
-"""Whether an instance is what the inventory says, and whether it is well. Reads only."""
+"""Detect configuration drift and health problems of an instance. Read-only."""
 
 import typing
 
@@ -27,17 +27,17 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observ
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
 
-# What nothing that a run does could make well.
+# Errors that only the operator can fix.
 UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, StillInUse, Unmanageable)
 FAILURES = (Refused, Unusable, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
 
 
 def drift(want: Want) -> dict:
-    """Return {differs, notes, health, role, paths, wrong}; planning errors are reported by phase `change`.
+    """Return {differs, notes, health, role, paths, wrong, ...}. Other planning errors are left to the phase `change`.
 
-    `paths` are those that its configuration names, `wrong` what could not work there, as sentences.
+    `paths` are the paths that the server writes. `wrong` lists the errors that must stop the run.
     """
-    wrong = want["template_errors"] + unreachable(want)
+    errors = want["template_errors"] + unreachable(want)
     found = {"differs": True, "notes": [], "paths": redis_conf.paths(want["conf"]["content"])}
     if overrides := baseline.find_overrides(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides
@@ -45,20 +45,20 @@ def drift(want: Want) -> dict:
         have = observe(want, redis_server.Link())
         found |= replication_risks.describe_stopped(want, have)
         steps = _plan_safely(want, have)
-        moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
-        wrong += closed_to(want, have) + cluster_node.check_bus(want, have)
-        wrong += replication_risks.check_primary_is_visible(want, have)
+        client_renewal = "" if have["unread"] else certificate.client_moves(want["certificate"])
+        errors += closed_to(want, have) + cluster_node.check_bus(want, have)
+        errors += replication_risks.check_primary_is_visible(want, have)
         health = redis_health.of_instance(want, have)
-        # where something differs, the change proves it
+        # If there are steps, the connections are tested after the change instead.
         health["instance"] += [] if steps else redis_prove.closed_now(want, have)
         found |= {
-            "differs": bool(steps or moves),
+            "differs": bool(steps or client_renewal),
             "notes": notes(want, have),
             "health": health,
             "may_recover": any(map(redis_health.may_restore_availability, steps)),
             "tls": redis_tls.level(have["running"] or _left_by_a_run(want, have)),
             "certificate": have["certificate"],
-            "client_certificate": have["client_certificate"] or moves,
+            "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
             "plain": have["plain"],
             "rollout": endpoint_change.summarize(have, steps, immutable(want["immutable"], have["running_version"])),
@@ -66,12 +66,12 @@ def drift(want: Want) -> dict:
             **cluster_node.report(want, have),
         }
     except LosesData as error:
-        wrong += error.args
+        errors += error.args
     except UNUSABLE as error:
-        wrong.append(str(error))
+        errors.append(str(error))
     except FAILURES:
         found |= certificate.without_connection(want["certificate"])
-    return {**found, "wrong": wrong}
+    return {**found, "wrong": errors}
 
 
 def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
@@ -88,12 +88,12 @@ def _plan_safely(want: Want, have: Have) -> list[Step]:
 
 
 def _left_by_a_run(want: Want, have: Have):
-    """Return the settings of its file; those that a package has just brought say nothing of a deployment."""
+    """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
     found = have["files"].get(want["conf"]["path"])
     return have["on_disk"] if found and redis_conf.MARK in (found["text"] or "") else None
 
 
 def role(have: Have) -> dict[str, typing.Any]:
-    """Return the part that the instance has in its deployment, and whether a replica has its link."""
+    """Return {role, follows}, or {} without a replication state. `follows` is false for a disconnected replica."""
     state = have["state"]
     return {"role": state["role"], "follows": state["role"] == "primary" or state["link"]} if state else {}

@@ -1,4 +1,4 @@
-"""What is not whole of an instance, a Sentinel, a deployment: pure, from what a run observes anyway."""
+"""Derive the health problems of an instance, a Sentinel or a deployment from the observed state. Pure."""
 
 import re
 
@@ -9,9 +9,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
 
-# INFO persistence: what the server says of the last time that it wrote its data.
+# The fields of INFO persistence that report the result of the last write to disk.
 SAVED = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_last_write_status")
-# What a Sentinel says of a primary that it cannot use (SENTINEL MASTER, flags).
+# The flags in SENTINEL MASTER that indicate an unusable primary.
 LOST = ("s_down", "o_down", "disconnected")
 # Directives that decide whether a server is reachable, replicates and accepts writes.
 AVAILABILITY_SETTINGS = re.compile(
@@ -28,19 +28,21 @@ def may_restore_availability(step: Step) -> bool:
 
 
 def of_instance(want: Want, have: Have) -> dict[str, list[str]]:
-    """Return {instance: [sentence], deployment: [sentence]}: of this instance alone, and of the whole as it sees it."""
+    """Return {instance: [message], deployment: [message]}, as seen from this instance."""
     own = []
     if have["version"] and have["running"] is None:
-        own.append(f"[UNIT_NOT_RUNNING] {want['unit']} does not run")
+        own.append(f"[UNIT_NOT_RUNNING] {want['unit']} is not running")
     own += [
-        f"[REDIS_PERSISTENCE_FAILED] the server could not write its data to disk ({name} is {value}); its log says why"
+        f"[REDIS_PERSISTENCE_FAILED] the server could not write its data to disk ({name} is {value}); see its log"
         for name, value in have["unsaved"].items()
     ]
-    own += [f"[REDIS_AUTH_DISABLED] the server answers at {address} without a password" for address in have["open"]]
-    return {"instance": own, "deployment": _of_deployment(want["deployment"], have)}
+    own += [
+        f"[REDIS_AUTH_DISABLED] the server accepts commands at {address} without a password" for address in have["open"]
+    ]
+    return {"instance": own, "deployment": _check_deployment(want["deployment"], have)}
 
 
-def _of_deployment(deployment: Deployment, have: Have) -> list[str]:
+def _check_deployment(deployment: Deployment, have: Have) -> list[str]:
     if deployment and have["node"]:
         seen_here: redis_cluster.Have = {"nodes": {str(deployment["me"]): have["node"]}}
         return redis_gate.problems(seen_here, redis_topology.names(deployment), deployment["replicas"])
@@ -49,14 +51,14 @@ def _of_deployment(deployment: Deployment, have: Have) -> list[str]:
         return []
     if not decision.settled or decision.primary is None:
         return [with_default("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
-    # a replica that is behind for a moment is no fault
+    # Temporary replication lag is not a problem.
     return redis_topology.out_of_sync(deployment, seen, decision.primary, behind=float("inf"))
 
 
 def of_sentinel(want, have):
-    """Return {deployment: [sentence]} of the deployments that are not well for this Sentinel."""
+    """Return {monitor name: [message]} for the monitors with problems, as seen from this Sentinel."""
     if have["version"] and have["running_version"] is None:
-        return {each["name"]: [f"[UNIT_NOT_RUNNING] {want['unit']} does not run"] for each in want["deployments"]}
+        return {each["name"]: [f"[UNIT_NOT_RUNNING] {want['unit']} is not running"] for each in want["deployments"]}
     found = {}
     for each in want["deployments"]:
         name = each["name"]
@@ -64,23 +66,24 @@ def of_sentinel(want, have):
             continue
         lost = [flag for flag in have["flags"].get(name, []) if flag in LOST]
         problems = [
-            f"[SENTINEL_AUTH_DISABLED] its Sentinel answers at {address} without a password" for address in have["open"]
+            f"[SENTINEL_AUTH_DISABLED] the Sentinel accepts commands at {address} without a password"
+            for address in have["open"]
         ]
         problems += (
-            [f"[SENTINEL_PRIMARY_UNREACHABLE] its Sentinel does not reach the primary ({', '.join(lost)})"]
+            [f"[SENTINEL_PRIMARY_UNREACHABLE] the Sentinel cannot reach the primary ({', '.join(lost)})"]
             if lost
             else []
         )
         problems += [
-            f"[SENTINEL_REPLICA_UNREACHABLE] its Sentinel does not reach the replica at {endpoint}"
+            f"[SENTINEL_REPLICA_UNREACHABLE] the Sentinel cannot reach the replica at {endpoint}"
             if kind == "replica"
-            else f"[SENTINEL_PEER_UNREACHABLE] its Sentinel does not reach the Sentinel at {endpoint}"
+            else f"[SENTINEL_PEER_UNREACHABLE] the Sentinel cannot reach its peer at {endpoint}"
             for kind, endpoints in have["lost"].get(name, {}).items()
             for endpoint in endpoints
             if endpoint in have["expected"][name][kind]
         ]
         quorum = have["quorum"].get(name, "")
         found[name] = problems + (
-            [f"[SENTINEL_NO_QUORUM] its Sentinel cannot reach a quorum ({quorum})"] if quorum else []
+            [f"[SENTINEL_NO_QUORUM] the Sentinel cannot reach a quorum ({quorum})"] if quorum else []
         )
     return {name: problems for name, problems in found.items() if problems}

@@ -1,4 +1,4 @@
-"""What there is of a Redis instance on this machine: files, unit, kernel, the server's values. Reads only."""
+"""Observe the files, systemd unit, kernel settings and runtime state of a local Redis instance. Read-only."""
 
 import time
 
@@ -22,15 +22,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
 
-# Directives that say where the server writes, and the variables that say them.
+# {directive: variable} for the paths that the server writes.
 VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
 SHUTDOWN_WAIT_SECONDS = 30
 
 
 def observe(want: Want, link: Link) -> Have:
-    """Return what is there: files, unit, kernel, the server's values, and what both versions of redis.conf mean.
+    """Return the current state, including the parsed settings of the existing and the new redis.conf.
 
-    `link` gets the connection to the server, where it runs.
+    Sets `link.client` to a connection if the server is running.
     """
     link.client = None
     path = want["conf"]["path"]
@@ -81,7 +81,7 @@ def observe(want: Want, link: Link) -> Have:
         "confirmed": [],
     }
     if not redis_server.is_installed():
-        _judge_files(want)
+        _validate_files(want)
         return have
     rules = {user["name"]: redis_users.rules(user) for user in want["users"]}
     have["version"], have["wanted"] = redis_shadow.reported(want["conf"]["content"], rules)
@@ -90,7 +90,7 @@ def observe(want: Want, link: Link) -> Have:
     have["passwords"] = [want["password"], redis_conf.value(text or "", "requirepass")]
     renamed = required_commands.find_renamed(path, text or "")
     if text is not None:
-        have["on_disk"] = None if renamed else _on_disk(text, want["conf"]["content"], have["wanted"])
+        have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
         have["replicaof"] = redis_conf.replicaof(text) if redis_conf.MARK in text else None
     _observe_acl(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
@@ -142,8 +142,8 @@ def describe_stuck_shutdown(unit, pid):
     )
 
 
-def _judge_files(want: Want):
-    """Judge the files that the configuration names, as far as it can be known before there is a server."""
+def _validate_files(want: Want):
+    """Validate the included files and the ACL file, as far as possible before Redis is installed."""
     path = redis_conf.value(redis_include.expanded(want["conf"]["content"]), "aclfile")
     if path:
         state = redis_acl_file.of_default(redis_acl_file.read(path))
@@ -152,50 +152,50 @@ def _judge_files(want: Want):
 
 
 def _observe_acl(want: Want, have: Have, text):
-    """Tell of the user `default`, as an ACL file or a line of redis.conf makes it. Raises redis_acl_file.Unusable."""
+    """Add the state of `default` from the ACL file or redis.conf to `have`. Raises redis_acl_file.Unusable."""
     path = have["acl_file"] = have["wanted"]["aclfile"]
     users = redis_users.in_file(text)
     if not path:
         have["wrong_default"] = redis_acl_file.contradicts(text, want["password"], want["default_user"])
         return
-    # before 6.2 there are no channels to be denied
+    # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
-    there = redis_acl_file.read(path)
+    acl_text = redis_acl_file.read(path)
     have["files"] |= files.observe([path])
-    have["acl_default"] = redis_acl_file.of_default(there, channels)
-    wanted = redis_acl_file.with_ours(there, want["users"], want["former_users"])
-    have["acl_users"] = redis_conf.lines_of(wanted) == redis_conf.lines_of(there)
+    have["acl_default"] = redis_acl_file.of_default(acl_text, channels)
+    wanted = redis_acl_file.with_ours(acl_text, want["users"], want["former_users"])
+    have["acl_users"] = redis_conf.lines_of(wanted) == redis_conf.lines_of(acl_text)
     redis_acl_file.judge(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    stay = set(users) - set(redis_users.ours(users, want["users"], want["former_users"]))
-    redis_acl_file.refuse_lost_users(want["conf"]["path"], stay, path)
+    unmanaged = set(users) - set(redis_users.ours(users, want["users"], want["former_users"]))
+    redis_acl_file.refuse_lost_users(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
     have["risks"] = redis_acl_file.risks(path)
 
 
 def unreachable(want: Want) -> list[str]:
-    """Return why the server could not reach its data or its log, as sentences: a folder on the way is closed to it."""
+    """Return an error for each data, log or socket path whose parent directories the server cannot traverse."""
     found = {variable: redis_conf.value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
     return [
-        f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; let it pass (chmod o+x), or write another path"
+        f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
         if path and (text := folders.closed_to(path, redis_server.USER))
     ]
 
 
 def look(want: Want, have: Have, link: Link) -> View:
-    """Ask the deployment; the instance on this machine, if it runs, through the connection that there is."""
+    """Query all members of the deployment, using the existing connection for the local instance."""
     own = redis_topology.node_state(link.client.info()) if link.client else None
     have["state"] = own
     return redis_topology.view(want["deployment"], have["passwords"], want["sentinel_password"], own)
 
 
-def _on_disk(text, content, wanted):
+def _parse_existing_config(text, content, wanted):
     if text == content:
         return {name: value for name, value in wanted.items() if not name.startswith(redis_users.KEY)}
     try:
         return redis_shadow.meaning(text, redis_users.in_file(text))
     except (Unusable, redis_include.Unreadable, redis_acl_file.Unusable):
-        # what it says is replaced by what is wanted, whatever it means
+        # An invalid file is simply replaced.
         return None
 
 
@@ -203,9 +203,10 @@ def _observe_server(want: Want, have: Have, text, link: Link):
     bound = redis_conf.value(text, "bind", "").split()
     client = redis_server.connect(
         want["addresses"][:1] + bound[:1],
-        # on the port that is wanted, a stranger may listen who never answers; 0 is a door that is closed
+        # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
+        # disabled.
         [*filter(int, [*(redis_conf.value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
-        # one that somebody has opened refuses every password, and has to be closed
+        # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
     redis_server.wait_loaded(client)
@@ -231,47 +232,50 @@ def _observe_server(want: Want, have: Have, text, link: Link):
     read = max(have["unit"]["started"], systemd.last_read(want["unit"]))
     have["unread"] = certificate.unread(want["certificate"], read)
     have["open"] = redis_server.open_to_everybody(want["addresses"], redis_server.ports(have["running"]))
-    have["plain"] = _without_tls(client, have["running"])
+    have["plain"] = _list_plaintext_clients(client, have["running"])
     have["unsaved"] = {name: info[name] for name in redis_health.SAVED if info.get(name, "ok") != "ok"}
 
 
-def _without_tls(client, running):
-    """Return from where clients are connected in plain text; the toolkit's own programs move with their playbooks."""
+def _list_plaintext_clients(client, running):
+    """Return the addresses of plaintext clients. Cistern's own services are excluded: their playbooks migrate them."""
     if redis_tls.level(running) not in ("both", redis_tls.LINKED):
         return []
     found = connected.by_user(client, running["port"])
-    return sorted({each for user, those in found.items() if not user.startswith(redis_users.PREFIX) for each in those})
+    return sorted(
+        {each for user, addresses in found.items() if not user.startswith(redis_users.PREFIX) for each in addresses}
+    )
 
 
 def _observe_users(want: Want, have: Have, text, link: Link):
-    """Let what is wanted, on disk and running have the same users, all of them ours; '' is one that is not there.
+    """Add every managed user to the wanted, on-disk and running settings. "" means that the user does not exist.
 
-    A server that waits for its restart into another version reports rights in another way: what its file says counts.
+    If the running version differs from the installed one, it normalizes rules differently, so only the file is
+    compared.
     """
     running = redis_users.of_server(link.client) if link.client else {}
     if running:
         words = running[redis_users.DEFAULT].split()
         have["default_on"] = "on" in words
         digests = {word[1:] for word in words if word[:1] == "#"}
-        alone = digests == {redis_acl_file.digest(want["password"])}
+        has_only_new_password = digests == {redis_acl_file.digest(want["password"])}
         have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
-        have["forgotten"] = alone and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
-        closes = have["default_on"] and not want["default_user"]
-        have["by_default"] = connected.working_as(link.client, redis_users.DEFAULT) if closes else []
+        have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
+        is_disabling = have["default_on"] and not want["default_user"]
+        have["by_default"] = connected.working_as(link.client, redis_users.DEFAULT) if is_disabling else []
     names = redis_users.ours([*running, *redis_users.in_file(text)], want["users"], want["former_users"])
     for name in names:
         key = redis_users.KEY + name
         have["wanted"][key] = have["wanted"].get(key, "") + (redis_users.NOBODY if name in have["no_password"] else "")
         wanted = have["wanted"][key]
         if have["on_disk"] is not None:
-            # with a file of their own, users are not in redis.conf
+            # With an ACL file, redis.conf contains no users.
             have["on_disk"][key] = wanted if have["acl_file"] else have["on_disk"].get(key, "")
         if have["running"] is not None:
-            same = have["running_version"] == have["version"] or name not in running
-            have["running"][key] = running.get(name, "") if same else wanted
+            is_comparable = have["running_version"] == have["version"] or name not in running
+            have["running"][key] = running.get(name, "") if is_comparable else wanted
 
 
 def immutable(by_series, version):
-    """Return the directives that this version takes only at its start: those of the newest series that is not newer."""
+    """Return the directives that require a restart in this version, or in the closest older series."""
     known = [series for series in by_series if version and redis_server.series(series) <= redis_server.series(version)]
     return by_series[max(known, key=redis_server.series)] if known else []

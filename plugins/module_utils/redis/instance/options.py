@@ -1,4 +1,4 @@
-"""What a module takes of an instance, and what that means on this machine."""
+"""The module options of an instance, and their conversion to the desired state."""
 
 import typing
 
@@ -35,15 +35,15 @@ INSTANCE = {
 
 
 def wanted(params, phase) -> Want:
-    """Return what is wanted of the instance in a phase; `observe` only looks, and waits for nobody."""
-    text = _known(params["conf"]["secret_content"], params["since"])
+    """Return the desired state of the instance for a phase."""
+    text = _remove_unsupported(params["conf"]["secret_content"], params["since"])
     found = {
         "force_restart": False,
         "default_returns": False,
         **params,
         "users": redis_users.of_version(params["users"], redis_server.installed_version()),
         "conf": {**params["conf"], "content": baseline.apply_includes(text, params["baseline"], params["aliases"])},
-        "baseline": redis_conf.lines_of(_known("\n".join(params["baseline"]), params["since"])),
+        "baseline": redis_conf.lines_of(_remove_unsupported("\n".join(params["baseline"]), params["since"])),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.in_container())}
             for file in params["files"]
@@ -51,16 +51,16 @@ def wanted(params, phase) -> Want:
         "certificate": certificate.of_phase(params["certificate"], phase in ("observe", "change")),
         "phase": phase,
         "restart": phase == "restart",
-        # a failover is waited for where something is to be done, not where it is only looked
+        # Only phases that make changes wait for a failover to finish.
         "patience": 0 if phase == "observe" else 30,
     }
     return typing.cast("Want", found)
 
 
-def _known(text, since):
-    """Return a configuration without what the installed server is too old for, and would refuse to start with."""
+def _remove_unsupported(text, since):
+    """Return the configuration without directives that the installed version does not support."""
     names = [name for name in since if redis_conf.value(text, name) is not None]
     if not names or not redis_server.is_installed():
         return text
-    has = redis_server.series(redis_server.version_of(redis_server.BINARY))
-    return redis_conf.without(text, [name for name in names if has < redis_server.series(since[name])])
+    installed = redis_server.series(redis_server.version_of(redis_server.BINARY))
+    return redis_conf.without(text, [name for name in names if installed < redis_server.series(since[name])])

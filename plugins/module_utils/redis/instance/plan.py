@@ -1,4 +1,4 @@
-"""What to do so that a Redis instance is what the inventory says: pure, so that each decision is a test case."""
+"""Plan the changes that make a Redis instance match the inventory. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
@@ -11,18 +11,18 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import needs_aof_rewrite
 
-# Changed by a procedure, never by a value in a file and a restart: that would start with an empty AOF.
+# Always changed at runtime. After a change in the file and a restart, the server would load an empty AOF.
 APPEND_ONLY = "appendonly"
-# Lines that the server reads at its start and does not report by CONFIG GET; observed by what they bring about.
+# Startup-only directives that CONFIG GET does not report. They are observed through their effects.
 AT_START = ("rename-command", "loadmodule")
-# Steps that take an instance away for a moment.
+# Steps that briefly interrupt service.
 RESTART = ("switch over", "restart")
-# What the server keeps for itself (CONFIG_MIN_RESERVED_FDS in its src/server.h).
+# File descriptors that the server reserves (CONFIG_MIN_RESERVED_FDS in src/server.h).
 OWN_DESCRIPTORS = 32
 
 
 def differences(want: Settings, have: Settings, aliases):
-    """Return {directive: (have, want)}. A directive with two names counts once, by its present name."""
+    """Return {directive: (current, wanted)} for the settings that differ, ignoring aliases."""
     old = {other for other, name in aliases.items() if name in want}
     return {
         name: (have.get(name), wanted)
@@ -32,11 +32,11 @@ def differences(want: Settings, have: Settings, aliases):
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Empty means that all is as it should be."""
-    steps = _kernel(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
+    """Return the steps in order, or [] if the instance matches the inventory."""
+    steps = _plan_kernel(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
     changed = [file for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
     steps += [
-        {"do": "remove" if file.get("absent") else "write", "path": file["path"], **_unmodified(file, have)}
+        {"do": "remove" if file.get("absent") else "write", "path": file["path"], **_preserve_mtime(file, have)}
         for file in changed
     ]
     if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
@@ -45,13 +45,13 @@ def plan(want: Want, have: Have) -> list[Step]:
         steps.append({"do": "certificate", "why": [have["certificate"]]})
     if have["client_certificate"]:
         steps.append({"do": "client certificate", "why": [have["client_certificate"]]})
-    conf = _conf(want, have)
+    conf = _plan_config_file(want, have)
     running = have["running"]
-    return steps + (_start(want, have, conf) if running is None else _change(want, have, running, conf))
+    return steps + (_start(want, have, conf) if running is None else _plan_live_changes(want, have, running, conf))
 
 
-def _unmodified(file: WantedFile, have: Have):
-    """Return the time a unit's file keeps where only its comments change: nobody restarts for a comment."""
+def _preserve_mtime(file: WantedFile, have: Have):
+    """Return {modified: mtime} if only the comments of a unit file change. Keeping the time avoids a restart."""
     found = have["files"].get(file["path"])
     if not found or not file.get("unit") or file.get("absent"):
         return {}
@@ -59,7 +59,7 @@ def _unmodified(file: WantedFile, have: Have):
     return {"modified": found["mtime"]} if same else {}
 
 
-def _kernel(want: Want, have: Have) -> list[Step]:
+def _plan_kernel(want: Want, have: Have) -> list[Step]:
     if have["container"]:
         return []
     return [
@@ -69,16 +69,16 @@ def _kernel(want: Want, have: Have) -> list[Step]:
     ]
 
 
-def _conf(want: Want, have: Have) -> list[Step]:
-    """Return the step that writes redis.conf, or none: a file is compared by what the server makes of it."""
+def _plan_config_file(want: Want, have: Have) -> list[Step]:
+    """Return the step that writes redis.conf, or []. Files are compared by their parsed settings."""
     attributes = files.differs({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
     same = have["on_disk"] is not None and not differences(have["wanted"], have["on_disk"], want["aliases"])
-    follow = redis_roles.follow(want, have)
-    if have["wrong_default"] or (follow is not None and follow != have["replicaof"]):
+    primary = redis_roles.follow(want, have)
+    if have["wrong_default"] or (primary is not None and primary != have["replicaof"]):
         same = False
     step: Step = {"do": "write", "path": want["conf"]["path"]}
-    if follow is not None:
-        step["replicaof"] = follow
+    if primary is not None:
+        step["replicaof"] = primary
     return [] if same and not attributes else [step]
 
 
@@ -94,19 +94,19 @@ def _start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
     after = have["wanted"][APPEND_ONLY]
     users = redis_access.users_of_the_file(have) if have["acl_file"] else []
     if have["stored"] and before != after:
-        # The data lies where the old value put it: start with that, then switch while the server runs.
+        # The data is in the old persistence format. Start with the old value, then switch at runtime.
         write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
         return [*users, {**write, "appendonly": before}, *start, *enable, {"do": "append only", "to": after}, write]
     return users + steps + start + enable
 
 
-def _change(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
+def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
     drift = differences(have["wanted"], running, want["aliases"])
     steps = redis_access.doors(want, have, running, drift)
     live = {
         name: pair
         for name, pair in drift.items()
-        if name in running and not _needs_restart(name, pair, want, have) and not _by_procedure(name)
+        if name in running and not _needs_restart(name, pair, want, have) and not _has_dedicated_step(name)
     }
     if live:
         steps.append(
@@ -125,7 +125,7 @@ def _change(want: Want, have: Have, running: Settings, conf: list[Step]) -> list
     steps += endpoint_change.plan_reconnect(want, have)
     if have["unit"]["enabled"] != "enabled":
         steps.append({"do": "enable", "unit": want["unit"]})
-    return steps + _restart(want, have, running, drift)
+    return steps + _plan_restart(want, have, running, drift)
 
 
 def _may_not_replay_aof(want: Want, have: Have, running: Settings):
@@ -135,12 +135,12 @@ def _may_not_replay_aof(want: Want, have: Have, running: Settings):
     return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
 
 
-def _by_procedure(name):
+def _has_dedicated_step(name):
     return name == APPEND_ONLY or name.startswith(redis_users.KEY)
 
 
 def _needs_restart(name, pair, want: Want, have: Have):
-    """Whether the server takes a value only at its start; more clients than it has descriptors for are such a value."""
+    """Whether a change requires a restart. This includes raising maxclients above the process's descriptor limit."""
     return (
         name in want["immutable"]
         or name in AT_START
@@ -148,8 +148,8 @@ def _needs_restart(name, pair, want: Want, have: Have):
     )
 
 
-def _restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the restart, with its reasons; where it is not ours to do now, a step that only reports it."""
+def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+    """Return the restart step with its reasons. Outside the restart phase, return a step that only reports it."""
     why = [
         name if name in AT_START else f"{name}: {secrets.shown(name, pair[0])} -> {secrets.shown(name, pair[1])}"
         for name, pair in drift.items()
@@ -161,11 +161,11 @@ def _restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
         why.append(f"{have['unit']['replaced']} was replaced by an upgrade")
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.differs(file, found) and not _unmodified(file, have)
+        changed = files.differs(file, found) and not _preserve_mtime(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append(file["path"])
     if want["force_restart"]:
-        why.append("asked for")
+        why.append("requested")
     if not why:
         return []
     if not want["restart"]:
@@ -180,10 +180,10 @@ def _restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
 
 
 def restarts(steps: list[Step], want: Want, with_file=True) -> list[Step]:
-    """Return the steps of a restart, none where nothing restarts.
+    """Return the steps that belong to a restart, or [] if there is no restart.
 
-    The file that it reads is among them: a CONFIG REWRITE, as at each switchover, has put back what runs. A restart
-    that is forced takes the file as it is.
+    They include writing redis.conf, because the CONFIG REWRITE of a switchover restores the running values. A forced
+    restart uses the file as it is.
     """
     if not any(step["do"] in RESTART for step in steps):
         return []

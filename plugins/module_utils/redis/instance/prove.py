@@ -1,6 +1,6 @@
-"""The connections that a deployment lives on, opened anew: those that stand say nothing of the next one.
+"""Test new connections between the members of a deployment. Existing ones survive a wrong password or certificate.
 
-A connection is {as, address, port, user, password, words}: who opens it, where, and what is sent over it.
+A connection is {as, address, port, user, password, words}. `as` describes the client, and `words` lists the commands.
 """
 
 import time
@@ -13,28 +13,28 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 
-# A server that has just been started, or a network that stalls, is asked again for so long.
+# Seconds to retry, in case a server has just started or the network stalls.
 PATIENCE = 15
-# Sentinels find each other by messages every 2 s, and hold one for lost that was silent for some seconds.
+# Seconds to wait for the quorum. Sentinels announce themselves every 2 s, and take several seconds to detect a failure.
 QUORATE = 60
 ERRORS = (redis_server.RedisError, OSError)
 
 
 def of_instance(want, have, hosts):
-    """Return the connections that this instance and the programs of its machine need, to instances of these hosts."""
+    """Return the connections of the local services to this instance, and of this instance to its peers in `hosts`."""
     deployment, running = want["deployment"], have["running"]
-    # before Redis 7.0 it changes at a restart, which may be for later
+    # Before Redis 7.0, a port change needs a restart, which may still be pending.
     ports = redis_server.ports(running)
     port = want["port"] if want["port"] in ports or not ports else ports[0]
     connections = [
-        _connection(f"the program {user['name']}", address, port, user["name"], redis_users.password(user["path"]))
+        _connection(f"the service {user['name']}", address, port, user["name"], redis_users.password(user["path"]))
         for user in want["users"]
         if user["path"]
         for address in map(connectable, want["addresses"][:1])
     ]
-    # each of them may be the primary of tomorrow
+    # Any peer may become the primary.
     login = running.get("masteruser") or running.get("primaryuser") or ""
-    for node in _others(deployment, "nodes", hosts):
+    for node in _list_peers(deployment, "nodes", hosts):
         secret = running.get("masterauth") or want["password"]
         connection = _connection("a replica", node["address"], node["port"], login, secret)
         connections.append({**connection, "words": [["PING"], ["REPLCONF", "listening-port", str(want["port"])]]})
@@ -42,21 +42,21 @@ def of_instance(want, have, hosts):
 
 
 def of_sentinel(want, have):
-    """Return the connections that this Sentinel needs: to each instance that it watches, and to the other Sentinels."""
+    """Return the connections of this Sentinel to the monitored instances and to the other Sentinels."""
     connections = []
     own = have["own"].get("sentinel-user", "")
     for each in want["deployments"]:
         login = have["monitors"].get(each["name"], {}).get("auth-user", "")
         deployment = {**each, "me": want["me"]}
-        for node in _others(deployment, "nodes", want["playing"]):
+        for node in _list_peers(deployment, "nodes", want["playing"]):
             connections.append(_connection("a Sentinel", node["address"], node["port"], login, each["auth_pass"]))
-        for other in _others(deployment, "sentinels", want["playing"]):
+        for other in _list_peers(deployment, "sentinels", want["playing"]):
             connections.append(_connection("a Sentinel", other["address"], other["port"], own, want["password"]))
     return connections
 
 
-def _others(deployment, kind, hosts):
-    """Return the members but this one, of these hosts: others may be down."""
+def _list_peers(deployment, kind, hosts):
+    """Return the other members that are in `hosts`. Members outside the run may be down."""
     return [
         each
         for each in (deployment or {}).get(kind, [])
@@ -64,77 +64,77 @@ def _others(deployment, kind, hosts):
     ]
 
 
-def _connection(who, address, port, user, password):
-    return {"as": who, "address": address, "port": port, "user": user, "password": password, "words": [["PING"]]}
+def _connection(client, address, port, user, password):
+    return {"as": client, "address": address, "port": port, "user": user, "password": password, "words": [["PING"]]}
 
 
 def prove(connections, patience=PATIENCE):
-    """Open every connection; raise Refused with all that are refused."""
-    until = time.monotonic() + patience
-    closed = _closed(connections)
-    while closed and time.monotonic() < until:
+    """Test all connections, retrying until the timeout. Raises Refused with the remaining failures."""
+    deadline = time.monotonic() + patience
+    failures = _find_failures(connections)
+    while failures and time.monotonic() < deadline:
         time.sleep(0.5)
-        closed = _closed([connection for connection, _why in closed])
-    if closed:
-        sentences = "; ".join(_sentence(*each) for each in closed)
+        failures = _find_failures([connection for connection, _why in failures])
+    if failures:
+        details = "; ".join(_format_failure(*each) for each in failures)
         raise Refused(
-            "[REDIS_CONNECTION_CHECK_FAILED] The change is made, and a connection that the deployment lives "
-            f"on is refused: {sentences}"
+            "[REDIS_CONNECTION_CHECK_FAILED] The change was applied, but a connection that the deployment requires "
+            f"fails: {details}"
         )
 
 
 def closed_now(want, have):
-    """Return the connections that instances would refuse though they answer, as sentences: the next link is lost."""
+    """Return a message for each reachable instance that rejects a new connection. The next reconnect would fail."""
     if have["running"] is None:
         return []
     seen = have["seen"]["nodes"] if have["seen"] else {}
-    hosts = [node["host"] for node in (want["deployment"] or {"nodes": []})["nodes"] if _answers(seen, node)]
+    hosts = [node["host"] for node in (want["deployment"] or {"nodes": []})["nodes"] if _is_reachable(seen, node)]
     return [
-        f"[REDIS_NEW_CONNECTION_REFUSED] a new connection is refused {_sentence(*each)}"
-        for each in _closed(of_instance(want, have, hosts))
+        f"[REDIS_NEW_CONNECTION_REFUSED] cannot open a new connection {_format_failure(*each)}"
+        for each in _find_failures(of_instance(want, have, hosts))
     ]
 
 
-def _answers(seen, node):
+def _is_reachable(seen, node):
     return seen.get(redis_topology.endpoint_of(node), {}).get("answers")
 
 
-def _sentence(connection, why):
+def _format_failure(connection, why):
     return f"as {connection['as']} to {connection['address']} port {connection['port']}: {why}"
 
 
 def sentinel(want, observe):
-    """Open every connection of a Sentinel and wait until all is well for it.
+    """Test a Sentinel's connections, then wait until it reports no problems. Raises Refused.
 
-    Returns ({deployment: [what is not]}, [what a run must not leave so]): where all Sentinels and instances of a
-    deployment took part in the run, there is nothing else to wait for. Raises Refused.
+    Returns ({monitor name: [problem]}, [error]). Problems are errors only for deployments whose members were all in the
+    run.
     """
     prove(of_sentinel(want, observe()))
-    complete = [each["name"] for each in want["deployments"] if _takes_part(each, want["playing"])]
+    complete = [each["name"] for each in want["deployments"] if _is_fully_in_run(each, want["playing"])]
     began = time.monotonic()
     while True:
         health = redis_health.of_sentinel(want, observe())
-        lacks = [with_context(name, text) for name in complete for text in health.get(name, [])]
-        # what takes no part, or has failed in this run, may be down
-        if not health or time.monotonic() > began + (QUORATE if lacks else PATIENCE):
-            return health, lacks
+        errors = [with_context(name, text) for name in complete for text in health.get(name, [])]
+        # Members that are not in the run, or have failed in it, may be down.
+        if not health or time.monotonic() > began + (QUORATE if errors else PATIENCE):
+            return health, errors
         time.sleep(0.5)
 
 
-def _takes_part(deployment, playing):
+def _is_fully_in_run(deployment, playing):
     return {member["host"] for kind in ("nodes", "sentinels") for member in deployment[kind]} <= set(playing)
 
 
-def _closed(connections):
+def _find_failures(connections):
     return [
         (connection, why)
-        for connection, why in ((connection, _refusal(connection)) for connection in connections)
+        for connection, why in ((connection, _try_connection(connection)) for connection in connections)
         if why
     ]
 
 
-def _refusal(connection):
-    """Return what refuses the connection, '' where it is open."""
+def _try_connection(connection):
+    """Return the error of a connection attempt, or "" on success."""
     client = redis_server.Client(
         connection["address"],
         int(connection["port"]),

@@ -1,4 +1,4 @@
-"""What part an instance has to take in its deployment: pure, from what its servers and Sentinels say."""
+"""Determine an instance's replication role from the observed instances and Sentinels. Pure."""
 
 from __future__ import annotations
 
@@ -10,31 +10,34 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contra
 
 
 def follow(want: Want, have: Have) -> str | None:
-    """Return whom the instance has to follow: an endpoint, '' for the primary, None where that is not ours to say."""
+    """Return the endpoint that the instance must replicate, "" if it is the primary, or None to leave it unchanged.
+
+    Raises Refused during a failover, or if a new instance has no known primary.
+    """
     deployment, decision = want["deployment"], have["decision"]
     if not deployment or not decision:
         return None
-    me, runs = deployment["me"], have["running"] is not None
+    me, is_running = deployment["me"], have["running"] is not None
     if not decision.settled:
-        if not runs and decision.named == me:
-            # nobody took over: the Sentinels wait for this very instance, so it starts as its file says
+        if not is_running and decision.named == me:
+            # No failover has happened, and the Sentinels are waiting for this instance. Start it as configured.
             return None
-        raise Refused(f"{decision.why}. Nothing was changed here; run again when that has ended.")
-    if not runs and decision.why == redis_topology.FIRST_DAY and have["replicaof"] is not None:
+        raise Refused(f"{decision.why}. Nothing was changed on this host; rerun once this is resolved.")
+    if not is_running and decision.why == redis_topology.FIRST_DAY and have["replicaof"] is not None:
         # The configuration files record the previous roles. Do not start a second primary, though.
         initial = have["seen"]["nodes"].get(str(decision.primary)) if have["seen"] else None
         return decision.primary if initial and initial["answers"] and not have["replicaof"] else None
     if decision.primary is None:
-        if runs or have["replicaof"] is not None:
+        if is_running or have["replicaof"] is not None:
             return None
         raise Refused(
-            f"[REDIS_PRIMARY_UNKNOWN] {text_of(decision.why)}, so it is not known whom this instance should follow."
+            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {text_of(decision.why)}."
         )
     return "" if decision.primary == me else decision.primary
 
 
 def steps(want: Want, have: Have) -> list[Step]:
-    """Return the step that makes a running instance follow its primary, or none."""
+    """Return the step that attaches a running instance to its primary, or []."""
     primary, state = follow(want, have), have["state"]
     if not primary or state is None or state["of"] == primary:
         return []
@@ -42,10 +45,12 @@ def steps(want: Want, have: Have) -> list[Step]:
 
 
 def switches(want: Want, have: Have) -> bool:
-    """Whether the instance hands its part over before it restarts: a primary with a replica that can take it."""
+    """Whether the instance is a primary that must be switched over before a restart."""
     deployment, state = want["deployment"], have["state"]
     if not deployment or not state or state["role"] != "primary":
         return False
     mode = modes.of_deployment(deployment)
-    # in a cluster some primaries may have none
-    return mode.hands_over and (bool(state["replicas"]) if mode.has_slots else len(deployment["nodes"]) > 1)
+    # In a cluster, some primaries may have no replica.
+    return mode.switches_over_for_restart and (
+        bool(state["replicas"]) if mode.has_slots else len(deployment["nodes"]) > 1
+    )

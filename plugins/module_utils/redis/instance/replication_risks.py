@@ -17,23 +17,23 @@ def assess_start(_step: Step, want: Want, have: Have):
     primary = _find_primary(want, have)
     if primary == want["deployment"]["me"]:
         yield from _assess_primary_start(want, have)
-    elif _own_data(have).has_data:
+    elif _get_own_data(have).has_data:
         yield from _assess_replica_start(want, have, primary)
 
 
 def assess_attach(step: Step, want: Want, have: Have):
     """Assess REPLICAOF on a running server."""
-    own, source = _own_data(have), _server_data(have, step["of"])
+    own, source = _get_own_data(have), _get_server_data(have, step["of"])
     is_replica = step["have"] != "primary"
     if not own.has_data or _is_managed_by_sentinels(want, have):
         return
     if source is None:
         if not is_replica:
-            yield _unverified(want, have, step["of"])
+            yield _build_unverified_risk(want, have, step["of"])
     elif not data_sets.contains(source, own) and (
         not is_replica or data_sets.has_diverged(source, own) or data_sets.has_fewer_keys(source, own)
     ):
-        yield _overwritten(want, have, step["of"])
+        yield _build_overwrite_risk(want, have, step["of"])
 
 
 def assess_reconnect(_step: Step, want: Want, have: Have):
@@ -41,15 +41,15 @@ def assess_reconnect(_step: Step, want: Want, have: Have):
     state = have["state"]
     if not have["decision"] or not state or state["link"] or state["syncs"]:
         return
-    own, source = _own_data(have), _server_data(have, state["of"])
+    own, source = _get_own_data(have), _get_server_data(have, state["of"])
     if source and not data_sets.contains(source, own) and data_sets.is_much_smaller(source, own):
-        yield _overwritten(want, have, state["of"])
+        yield _build_overwrite_risk(want, have, state["of"])
 
 
 def _assess_primary_start(want: Want, have: Have):
     """The start guard copies the data of a replica that is clearly newer, so only an unclear order is a risk."""
     own = _find_recovery_source(want, have)[1]
-    for host, data in _followers(want, have).items():
+    for host, data in _find_followers(want, have).items():
         if data_sets.find_newest(own, data) is Newest.UNCLEAR:
             yield Risk(
                 f"[REDIS_PRIMARY_MAY_BE_STALE] The primary {want['host']} would start with {own} and overwrite the "
@@ -61,12 +61,12 @@ def _assess_primary_start(want: Want, have: Have):
 
 
 def _assess_replica_start(want: Want, have: Have, primary):
-    own, source = _own_data(have), _server_data(have, primary)
+    own, source = _get_own_data(have), _get_server_data(have, primary)
     was_replica, is_managed = bool(have["replicaof"]), _is_managed_by_sentinels(want, have)
     if source is None:
         # For a previous replica, the controller and the primary's start guard make the comparison.
         if not was_replica and not is_managed:
-            yield _unverified(want, have, primary)
+            yield _build_unverified_risk(want, have, primary)
         return
     if data_sets.contains(source, own):
         return
@@ -76,24 +76,24 @@ def _assess_replica_start(want: Want, have: Have, primary):
     else:
         has_lost_keys = data_sets.is_much_smaller(source, own) and (has_diverged or not source.keys)
     if has_lost_keys or (not is_managed and (not was_replica or has_diverged)):
-        yield _overwritten(want, have, primary)
+        yield _build_overwrite_risk(want, have, primary)
 
 
-def _overwritten(want: Want, have: Have, primary) -> Risk:
-    host, name = want["host"], _name_of(want, primary)
+def _build_overwrite_risk(want: Want, have: Have, primary) -> Risk:
+    host, name = want["host"], _get_host(want, primary)
     return Risk(
-        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_own_data(have)}, which joining {want['deployment']['name']} as a "
-        f"replica of {name} ({_server_data(have, primary)}) would overwrite.",
+        f"[REDIS_REPLICA_HAS_KEYS] {host} has {_get_own_data(have)}, which joining {want['deployment']['name']} as a "
+        f"replica of {name} ({_get_server_data(have, primary)}) would overwrite.",
         f"To keep them, stop Redis on the other members, start it on {host}, run REPLICAOF NO ONE there and rerun.",
         host,
     )
 
 
-def _unverified(want: Want, have: Have, primary) -> Risk:
-    name, reason = _name_of(want, primary), _state_of(have, primary).get("why", "loading")
+def _build_unverified_risk(want: Want, have: Have, primary) -> Risk:
+    name, reason = _get_host(want, primary), _get_state(have, primary).get("why", "loading")
     return Risk(
-        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_own_data(have)} and would become a replica of {name}, "
-        f"whose data cannot be compared ({reason}).",
+        f"[REDIS_REPLICA_KEYS_UNVERIFIED] {want['host']} has {_get_own_data(have)} and would become a replica of "
+        f"{name}, whose data cannot be compared ({reason}).",
         "Start the member that has the current data and rerun.",
         want["host"],
     )
@@ -111,8 +111,8 @@ def check_primary_is_visible(want: Want, have: Have) -> list[str]:
     if state["answers"]:
         return []
     return [
-        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_own_data(have)}, but the other members cannot query it yet "
-        f"({state['why']}), so {_name_of(want, deployment['initial'])} would become a second primary. "
+        f"[REDIS_PRIMARY_HIDDEN] {want['host']} has {_get_own_data(have)}, but the other members cannot query it yet "
+        f"({state['why']}), so {_get_host(want, deployment['initial'])} would become a second primary. "
         f"Set redis_initial_primary: {want['host']} for {deployment['name']} and rerun."
     ]
 
@@ -124,7 +124,7 @@ def describe_stopped(want: Want, have: Have) -> dict:
     """
     if have["running"] is not None or not want["deployment"] or not modes.of_deployment(want["deployment"]).replicated:
         return {}
-    primary = _name_of(want, _find_primary(want, have)) if have["decision"] else None
+    primary = _get_host(want, _find_primary(want, have)) if have["decision"] else None
     data = _find_recovery_source(want, have)[1]._asdict()
     return {"stopped": {"primary": primary, "data": data, "unit": want["unit"], "confirmed": _is_confirmed(want)}}
 
@@ -134,8 +134,8 @@ def describe_recovery(want: Want, have: Have) -> list[str]:
     if not host:
         return []
     return [
-        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_own_data(have)}) are older than the data of the replica "
-        f"{host} ({data}). The primary copies that data before it starts."
+        f"[REDIS_PRIMARY_STALE] The files on {want['host']} ({_get_own_data(have)}) are older than the data of the "
+        f"replica {host} ({data}). The primary copies that data before it starts."
     ]
 
 
@@ -148,10 +148,10 @@ def select_start_request(want: Want, have: Have) -> str:
 
 def _find_recovery_source(want: Want, have: Have) -> tuple[str | None, DataSet]:
     """Return the replica whose data a stopped primary would copy, if any, and the data that it would start with."""
-    own = _own_data(have)
+    own = _get_own_data(have)
     if have["running"] is not None or not have["decision"] or _find_primary(want, have) != want["deployment"]["me"]:
         return None, own
-    followers = _followers(want, have)
+    followers = _find_followers(want, have)
     newer = {host: data for host, data in followers.items() if data_sets.find_newest(own, data) is Newest.REPLICA}
     host = data_sets.select_newest(newer)
     return host, newer[host] if host else own
@@ -167,7 +167,7 @@ def _find_primary(want: Want, have: Have):
     return tls.doors_of(want["deployment"]["nodes"]).get(str(primary), primary)
 
 
-def _own_data(have: Have) -> DataSet:
+def _get_own_data(have: Have) -> DataSet:
     if have["state"]:
         return data_sets.from_server(have["state"])
     # A replica without persistence has only the file from its last full synchronization.
@@ -176,20 +176,20 @@ def _own_data(have: Have) -> DataSet:
     return data_sets.from_files(have["data"], have["data_origin"])
 
 
-def _state_of(have: Have, endpoint):
+def _get_state(have: Have, endpoint):
     return have["seen"]["nodes"].get(endpoint, {}) if have["seen"] else {}
 
 
-def _server_data(have: Have, endpoint) -> DataSet | None:
-    state = _state_of(have, endpoint)
+def _get_server_data(have: Have, endpoint) -> DataSet | None:
+    state = _get_state(have, endpoint)
     return data_sets.from_server(state) if state.get("answers") and not state["loading"] else None
 
 
-def _followers(want: Want, have: Have) -> dict[str, DataSet]:
+def _find_followers(want: Want, have: Have) -> dict[str, DataSet]:
     return {
         host: data
         for endpoint, host in topology.names(want["deployment"]).items()
-        if (data := _server_data(have, endpoint)) and _state_of(have, endpoint)["of"] == want["deployment"]["me"]
+        if (data := _get_server_data(have, endpoint)) and _get_state(have, endpoint)["of"] == want["deployment"]["me"]
     }
 
 
@@ -199,7 +199,7 @@ def _is_managed_by_sentinels(want: Want, have: Have) -> bool:
     return any(want["deployment"]["me"] in sentinel["replicas"] for sentinel in sentinels)
 
 
-def _name_of(want: Want, endpoint):
+def _get_host(want: Want, endpoint):
     return topology.names(want["deployment"]).get(endpoint, endpoint)
 
 

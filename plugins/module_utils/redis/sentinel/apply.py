@@ -1,4 +1,4 @@
-"""Take one step of a plan for a Sentinel. No thinking here: that is redis/sentinel/plan.py."""
+"""Apply the steps that redis/sentinel/plan.py has planned."""
 
 import grp
 import os
@@ -23,13 +23,15 @@ PREVIOUS = ".previous"
 
 
 def apply(step: Step, want: Want, have: Have, link: Link):
-    """Take one step."""
+    """Apply one step."""
     do = step["do"]
     if do in ("write", "remove") and "monitors" not in step:
         _keep_drop_in(step, want, have)
         files.write(next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified"))
     elif do == "write":
-        files.write({**want["conf"], "content": conf.first(_content(want, have), step["monitors"], want["hooks"])})
+        files.write(
+            {**want["conf"], "content": conf.first(_get_supported_content(want, have), step["monitors"], want["hooks"])}
+        )
     elif do == "edit":
         _edit(want, have)
     elif do == "attributes":
@@ -47,7 +49,7 @@ def apply(step: Step, want: Want, have: Have, link: Link):
     elif do == "certificate" and want["certificate"]:
         certificate.install(want["certificate"], redis_server.USER)
     elif do == "client certificate":
-        # the role has put it there before
+        # The role has already installed it.
         pass
     elif do == "make password":
         redis_users.apply(step, want["users"], None)
@@ -60,14 +62,14 @@ def apply(step: Step, want: Want, have: Have, link: Link):
         log = _log(want) if conf.logs_passwords(have["running_version"] or have["version"]) else ""
         before = os.path.getsize(log) if log and os.path.exists(log) else 0
         try:
-            _change(step, want, link.client)
+            _apply_live(step, want, link.client)
         finally:
-            # also where a later word of the same command was refused
+            # The password is logged even if a later argument of the command is rejected.
             hide(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
 
 
 def hide(log, before, password):
-    """Take a password out of what was logged beyond `before` bytes: in place, for Sentinel keeps appending to it."""
+    """Mask a password in the log after byte offset `before`. Edits in place, because Sentinel keeps the file open."""
     if not (log and password):
         return
     secret = password.encode()
@@ -89,16 +91,16 @@ def _forget(step: Step, want: Want, have: Have, link: Link):
     forget(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
-def _change(step: Step, want: Want, client):
-    """Change a Sentinel that runs. It writes its file at each of these, except for users."""
+def _apply_live(step: Step, want: Want, client):
+    """Apply a step to a running Sentinel. Sentinel saves its file automatically, except after ACL changes."""
     do = step["do"]
     if do == "unmonitor":
         client.execute_command("SENTINEL", "REMOVE", step["name"])
     elif do == "monitor":
         client.execute_command("SENTINEL", "MONITOR", step["name"], step["address"], step["port"], step["quorum"])
-        client.execute_command("SENTINEL", "SET", step["name"], *_words(step["set"]))
+        client.execute_command("SENTINEL", "SET", step["name"], *_flatten(step["set"]))
     elif do == "set":
-        client.execute_command("SENTINEL", "SET", step["name"], *_words(step["want"]))
+        client.execute_command("SENTINEL", "SET", step["name"], *_flatten(step["want"]))
     elif do == "set own":
         for name, value in step["want"].items():
             client.execute_command("SENTINEL", "CONFIG", "SET", name, value)
@@ -110,7 +112,7 @@ def _change(step: Step, want: Want, client):
         client.execute_command("SENTINEL", "FLUSHCONFIG")
 
 
-def _words(pairs):
+def _flatten(pairs):
     return [word for pair in pairs.items() for word in pair]
 
 
@@ -118,19 +120,19 @@ def _log(want: Want):
     return conf.log_file(want["conf"]["content"])
 
 
-def _content(want: Want, have: Have):
+def _get_supported_content(want: Want, have: Have):
     return conf.known_to(want["conf"]["content"], have["version"])
 
 
 def _edit(want: Want, have: Have):
-    """Put our settings into the file of a Sentinel that does not run; keep once what an operator wrote."""
+    """Update the file of a stopped Sentinel and return its previous text. Keep one backup of a hand-written file."""
     path = want["conf"]["path"]
     on_disk = files.observe([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
     if on_disk and redis_conf.MARK not in text and not os.path.exists(original):
         files.write({**want["conf"], "path": original, "content": text})
-    content = conf.edited(text, _content(want, have), want["deployments"], want["hooks"])
+    content = conf.edited(text, _get_supported_content(want, have), want["deployments"], want["hooks"])
     files.write({**want["conf"], "content": content})
     return text
 
@@ -182,7 +184,7 @@ def _roll_back(want: Want, previous, drop_ins) -> str:
 
 
 def _restart(step: Step, want: Want, have: Have, link: Link):
-    """Stop, edit, start, and wait until it has its quorum again. A file that does not start is put back."""
+    """Stop the Sentinel, edit its file, start it, and wait for its quorum. Roll back if it does not start."""
     client, unit = link.client, step["unit"]
     quorate = [name for name in have["monitors"] if not quorum(client, name)]
     client.execute_command("SENTINEL", "FLUSHCONFIG")
@@ -197,6 +199,6 @@ def _restart(step: Step, want: Want, have: Have, link: Link):
     while any(quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:
             raise RuntimeError(
-                "[SENTINEL_QUORUM_TIMEOUT] after 20 s it still does not reach enough other Sentinels for a failover"
+                "[SENTINEL_QUORUM_TIMEOUT] the Sentinel cannot reach enough peers for a failover 20 s after its restart"
             )
         time.sleep(0.2)

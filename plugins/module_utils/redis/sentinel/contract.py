@@ -1,4 +1,4 @@
-"""What is wanted of the Sentinel of a machine, what there is, and what is done about it."""
+"""Types for the desired state (Want), the observed state (Have) and the steps of a Sentinel."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 
 
 class Watched(typing.TypedDict):
-    """A deployment, as a Sentinel has it."""
+    """A deployment that the Sentinel must monitor."""
 
     # The monitor name, which is the key of all observations.
     name: str
     deployment: str
     mode: str
     quorum: int
-    # with which it logs in to the instances, and with which the toolkit does
+    # the passwords with which Sentinel and Cistern log in to the instances
     auth_pass: str
     password: str
     settings: dict[str, typing.Any]
@@ -37,7 +37,7 @@ class Want(typing.TypedDict):
     me: str
     deployments: list[Watched]
     users: list[User]
-    # empty where it speaks no TLS
+    # empty without TLS
     certificate: Certificate | None
     phase: str
     check: bool
@@ -51,30 +51,30 @@ class Want(typing.TypedDict):
 class Have(typing.TypedDict):
     files: dict[str, FoundFile | None]
     unit: UnitState
-    # of its file: the text, whether it is ours, whether it has never run
+    # the text of sentinel.conf, whether Cistern wrote it, and whether it is missing or still the package's default
     text: str | None
     ours: bool
     first: bool
-    # of the installed program, and of the one that runs
+    # the installed version and the running version
     version: str
     running_version: str | None
     settings: dict[str, list[str]]
     own: dict[str, str]
     # settings of each monitor
     monitors: dict[str, dict[str, str]]
-    # digests that it accepts
+    # hashes of the accepted passwords
     passwords: list[str]
     passwords_on_disk: list[str]
-    # of each monitor: {kind: endpoints}, flags of the primary, why there is no quorum, {kind: endpoints out of reach}
+    # per monitor: {kind: known endpoints}, the primary's flags, the quorum error, {kind: unreachable endpoints}
     knows: dict[str, dict[str, list[str]]]
     flags: dict[str, list[str]]
     quorum: dict[str, str]
     lost: dict[str, dict[str, list[str]]]
-    # addresses at which it answers without a password
+    # addresses at which the Sentinel accepts commands without a password
     open: list[str]
-    # {kind: endpoints} that the inventory has
+    # per monitor: {kind: endpoints in the inventory}
     expected: dict[str, dict[str, set[str]]]
-    # where each deployment's primary is, as far as it was asked; which must not be touched, and which nobody knows
+    # per monitor: the primary's endpoint, why the monitor must not be changed, and why its primary is unknown
     primaries: dict[str, str]
     blocked: dict[str, str]
     unknown: dict[str, str]
@@ -84,7 +84,7 @@ class Have(typing.TypedDict):
     users: dict[str, str]
     users_running: dict[str, str]
     users_on_disk: bool
-    # why a certificate is due, or ''; and whether there is another one than it has read
+    # why each certificate must be issued, or ""; and whether the certificate has changed since the Sentinel started
     certificate: str
     client_certificate: str
     unread: bool
@@ -95,7 +95,7 @@ class _Reason(typing.TypedDict):
 
 
 class Reason(_Reason, total=False):
-    """Why it has to start anew."""
+    """A reason for a restart."""
 
     have: str | None
     want: str

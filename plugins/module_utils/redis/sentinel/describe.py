@@ -1,4 +1,4 @@
-"""What is reported of a Sentinel: its steps as sentences, its differences as a diff; secrets hidden."""
+"""Messages and diffs for the steps of a Sentinel, with secrets masked."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, secrets
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USERS
@@ -11,13 +11,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan i
 )
 
 UNKNOWN_MEMBER = {
-    "replica": "[SENTINEL_UNKNOWN_REPLICA] the Sentinel knows a replica",
-    "sentinel": "[SENTINEL_UNKNOWN_PEER] the Sentinel knows a Sentinel",
+    "replica": "[SENTINEL_UNKNOWN_REPLICA] the Sentinel lists the replica",
+    "sentinel": "[SENTINEL_UNKNOWN_PEER] the Sentinel lists the peer",
 }
 
 
 def because(why: list[Reason]) -> str:
-    """Return reasons of a restart."""
+    """Format the reasons for a step, with secrets masked."""
     return ", ".join(
         f"{each['name']}: {secrets.shown(each['name'], each['have'])} -> {secrets.shown(each['name'], each['want'])}"
         if "want" in each
@@ -26,32 +26,32 @@ def because(why: list[Reason]) -> str:
     )
 
 
-def _monitored(monitor) -> str:
+def _format_monitor(monitor) -> str:
     return f"monitor {monitor['name']} at {monitor['address']} {monitor['port']}, quorum {monitor['quorum']}"
 
 
 def describe(step: Step) -> str:
-    """Return the step as one line for people, secrets hidden."""
+    """Return the message for a step, with secrets masked."""
     do = step["do"]
     if do in ("set", "set own"):
-        of = f"{step['name']} " if do == "set" else ""
+        prefix = f"{step['name']} " if do == "set" else ""
         pairs = [
-            f"{of}{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
+            f"{prefix}{name} {secrets.shown(name, step['have'][name])} -> {secrets.shown(name, value)}"
             for name, value in step["want"].items()
         ]
-        return "[SENTINEL_SET_CONFIG] set while running: " + ", ".join(pairs)
+        return "[SENTINEL_SET_CONFIG] set at runtime: " + ", ".join(pairs)
     if do in USERS:
         return USERS[do].format(**step)
     if do == "certificate":
         return f"[TLS_INSTALL_CERTIFICATE] install a new certificate: {because(step['why'])}"
     if do == "client certificate":
         return (
-            f"[TLS_INSTALL_CLIENT_CERTIFICATE] give the programs of the machine a certificate: {because(step['why'])}"
+            f"[TLS_INSTALL_CLIENT_CERTIFICATE] install a client certificate for local services: {because(step['why'])}"
         )
     if do == "monitor":
-        return f"[SENTINEL_ADD_MONITOR] {_monitored(step)}"
+        return f"[SENTINEL_ADD_MONITOR] {_format_monitor(step)}"
     if do == "forget":
-        return f"[SENTINEL_RESET_MONITOR] make the Sentinel forget {', '.join(step['endpoints'])} of {step['name']}"
+        return f"[SENTINEL_RESET_MONITOR] reset the monitor {step['name']} to remove {', '.join(step['endpoints'])}"
     if do == "unmonitor":
         return f"[SENTINEL_REMOVE_MONITOR] remove the monitor {step['name']}"
     if do == "restart":
@@ -59,35 +59,35 @@ def describe(step: Step) -> str:
     if do == "edit":
         return f"[SENTINEL_EDIT_CONFIG] edit {step['path']}: {because(step['why'])}"
     if do == "write" and "monitors" in step:
-        monitors = "; ".join(map(_monitored, step["monitors"]))
+        monitors = "; ".join(map(_format_monitor, step["monitors"]))
         return f"[FILE_WRITE] write {step['path']}: {monitors}".removesuffix(": ")
-    sentences = {
-        "accept": "[SENTINEL_ADD_PASSWORD] accept the new password of the Sentinel beside the old one",
-        "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] accept no other password of the Sentinel than the present one",
+    messages = {
+        "accept": "[SENTINEL_ADD_PASSWORD] accept the new Sentinel password in addition to the old one",
+        "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] remove the old Sentinel passwords",
         "attributes": f"[FILE_SET_PERMISSIONS] set owner and mode of {step.get('path')}",
-        "flush": f"[SENTINEL_FLUSH_CONFIG] make the Sentinel write {step.get('path')}",
+        "flush": f"[SENTINEL_FLUSH_CONFIG] save the Sentinel's configuration to {step.get('path')}",
         "write": f"[FILE_WRITE] write {step.get('path')}",
         "remove": f"[FILE_REMOVE] remove {step.get('path')}",
         "reload units": "[UNIT_DAEMON_RELOAD] reload units",
         "enable": f"[UNIT_ENABLE] enable {step.get('unit')}",
         "start": f"[UNIT_START] start {step.get('unit')}",
     }
-    return sentences[do]
+    return messages[do]
 
 
 def waiting(step: Step) -> str:
-    """Return a restart that is left to a later phase as one line."""
-    return f"[SENTINEL_RESTART_PENDING] waits for a restart of {step['unit']}: {because(step['why'])}"
+    """Return the message for a restart that is left to a later phase."""
+    return f"[SENTINEL_RESTART_PENDING] pending restart of {step['unit']}: {because(step['why'])}"
 
 
 def forgets(steps: list[Step]) -> bool:
-    """Whether the Sentinel takes a password that it refuses after these steps; before 6.2, a start changes its own."""
+    """Whether the steps revoke a password that the Sentinel accepts now. Before Redis 6.2, a restart does that."""
     reasons = [reason["name"] for step in steps if step["do"] == "restart" for reason in step["why"]]
     return PASSWORD in reasons or any(step["do"] == "accept only" for step in steps)
 
 
 def notes(want: Want, have: Have) -> list[str]:
-    """Return what Sentinel knows and the inventory lacks, and what it cannot have; reported, not touched."""
+    """Return notices about monitors and members that are not in the inventory, and about unsupported users."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the monitor {name} is not in the inventory and is left unchanged"
         for name in list_unmanaged(want, have)
@@ -95,38 +95,39 @@ def notes(want: Want, have: Have) -> list[str]:
     version = have["running_version"] or have["version"]
     if not conf.live(version):
         found += [
-            f"[SENTINEL_ACL_UNSUPPORTED] a Sentinel of Redis {version} has no users: no login for {user['name']}"
+            f"[SENTINEL_ACL_UNSUPPORTED] Sentinel {version} does not support ACLs, so the user {user['name']} is not "
+            "created"
             for user in want["users"]
         ]
     for each in want["deployments"]:
         for kind, endpoints in strangers(each, have).items():
             found += [
-                f"{UNKNOWN_MEMBER[kind]} {endpoint} of {each['name']}, which the inventory lacks"
+                f"{UNKNOWN_MEMBER[kind]} {endpoint} for {each['name']}, which is not in the inventory"
                 for endpoint in endpoints
             ]
     return found
 
 
 def diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
-    """Return the entries of --diff: files, and the values of the running Sentinel."""
+    """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in want["files"]}
     found = []
     for step in steps:
         if step["do"] in ("write", "remove") and step["path"] in wanted:
             found.append(files.diff(wanted[step["path"]], have["files"][step["path"]]))
         elif step["do"] in ("write", "edit", "restart"):
-            found += _of_the_file(step, want, have)
+            found += _diff_config_file(step, want, have)
         elif step["do"] in ("set", "set own"):
-            about = f"sentinel {step['name']}" if step["do"] == "set" else "sentinel"
+            header = f"sentinel {step['name']}" if step["do"] == "set" else "sentinel"
             sides = [
                 "".join(f"{name} {secrets.shown(name, value)}\n" for name, value in step[side].items())
                 for side in ("have", "want")
             ]
-            found.append({"before_header": about, "after_header": about, "before": sides[0], "after": sides[1]})
+            found.append({"before_header": header, "after_header": header, "before": sides[0], "after": sides[1]})
     return found
 
 
-def _of_the_file(step: Step, want: Want, have: Have):
+def _diff_config_file(step: Step, want: Want, have: Have):
     content = conf.known_to(want["conf"]["content"], have["version"])
     if "monitors" in step:
         text = conf.first(content, step["monitors"], want["hooks"])

@@ -1,4 +1,4 @@
-"""Whether a Sentinel is what the inventory says, and whether it is well. Reads only."""
+"""Detect configuration drift and health problems of a Sentinel. Read-only."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -19,17 +19,17 @@ def drift(want: Want) -> dict:
     """Return {differs, notes, health, ...}, with refusals in `wrong`. Phase `change` reports connection errors."""
     try:
         have = redis_sentinel_state.observe(want, redis_server.Link())
-        moves = "" if have["unread"] else certificate.client_moves(want["certificate"])
+        client_renewal = "" if have["unread"] else certificate.client_moves(want["certificate"])
         monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
         may_reset = any(_has_moving_replica(have, each) for each in monitored)
-        differs = bool(_plan_guarded(want, have) or have["blocked"] or moves or may_reset)
+        differs = bool(_plan_guarded(want, have) or have["blocked"] or client_renewal or may_reset)
         health = key_by_deployment(want, redis_health.of_sentinel(want, have))
         return {
             "differs": differs,
             "notes": notes(want, have),
             "health": health,
             "certificate": have["certificate"],
-            "client_certificate": have["client_certificate"] or moves,
+            "client_certificate": have["client_certificate"] or client_renewal,
             "tls": "tls-port" in have["settings"],
             "watches": sorted(each["deployment"] for each in monitored),
             "running": have["running_version"] is not None,
@@ -39,12 +39,12 @@ def drift(want: Want) -> dict:
             "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
         }
     except FAILURES as error:
-        wrong = list(error.args) if isinstance(error, Refused) else []
-        return {"differs": True, "notes": [], "wrong": wrong, **certificate.without_connection(want["certificate"])}
+        errors = list(error.args) if isinstance(error, Refused) else []
+        return {"differs": True, "notes": [], "wrong": errors, **certificate.without_connection(want["certificate"])}
 
 
 def planned(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return what there is, and the steps from there; servers are asked who is primary only where a step needs it."""
+    """Return the observed state and the plan. Primaries are queried only for the monitors that need it."""
     have = redis_sentinel_state.observe(want, link)
     names = sorted({*needed(want, have), *have["blocked"]})
     if names:

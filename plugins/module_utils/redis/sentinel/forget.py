@@ -1,4 +1,4 @@
-"""Make a Sentinel forget replicas and Sentinels that are gone. It keeps them for ever otherwise."""
+"""Remove departed replicas and Sentinels from a monitor. Sentinel never expires them automatically."""
 
 import time
 
@@ -9,38 +9,40 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 def forget(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
     """Reset a monitor, then wait until it reaches the expected members and lists no `unwanted` endpoint.
 
-    `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Go from one Sentinel
-    to the next: one that was just reset knows nobody to agree with. Raises RuntimeError where a failover is in progress
-    or due, TimeoutError where the Sentinel does not find everybody again.
+    `expected_replicas` and `expected_sentinels` are endpoints, the latter without this Sentinel. Reset one Sentinel at
+    a time, because a reset Sentinel has no peers for a quorum. Raises RuntimeError if the primary is down or failing
+    over, and TimeoutError if the members are not rediscovered within `seconds`.
     """
-    before = _master(client, name)
+    before = _read_primary(client, name)
     if before["trouble"]:
         raise RuntimeError(
-            f"[SENTINEL_RESET_UNSAFE] {name} is not reset: its primary {before['endpoint']} is "
+            f"[SENTINEL_RESET_UNSAFE] Cannot reset the monitor {name}: its primary {before['endpoint']} has the flags "
             f"{', '.join(before['trouble'])}"
         )
     client.execute_command("SENTINEL", "RESET", name)
-    until = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
     while True:
-        wrong = _wrong(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
-        if not wrong:
+        problems = _wrong(client, name, before["endpoint"], expected_replicas, expected_sentinels, unwanted)
+        if not problems:
             return
-        if time.monotonic() > until:
-            raise TimeoutError(f"[SENTINEL_RESET_TIMEOUT] {seconds} s after its reset the Sentinel {'; '.join(wrong)}")
+        if time.monotonic() > deadline:
+            raise TimeoutError(
+                f"[SENTINEL_RESET_TIMEOUT] {seconds} s after the reset, the Sentinel {'; '.join(problems)}"
+            )
         time.sleep(0.5)
 
 
-def _master(client, name):
+def _read_primary(client, name):
     reported = pairs(client.execute_command("SENTINEL", "MASTER", name))
     trouble = sorted(set(reported["flags"].split(",")) - {"master"})
     return {"endpoint": redis_sentinel_state.endpoint_of_reply(reported), "trouble": trouble}
 
 
 def _wrong(client, name, primary, replicas, sentinels, unwanted):
-    reported = _master(client, name)
-    wrong = [f"finds the primary {', '.join(reported['trouble'])}"] if reported["trouble"] else []
+    reported = _read_primary(client, name)
+    problems = [f"flags the primary as {', '.join(reported['trouble'])}"] if reported["trouble"] else []
     if reported["endpoint"] != primary:
-        wrong.append(f"names {reported['endpoint']} as primary, before it was {primary}")
+        problems.append(f"reports {reported['endpoint']} as the primary instead of {primary}")
     for kind, command, expected in (("replica", "REPLICAS", replicas), ("Sentinel", "SENTINELS", sentinels)):
         found, usable = set(), set()
         for entry in client.execute_command("SENTINEL", command, name):
@@ -48,6 +50,6 @@ def _wrong(client, name, primary, replicas, sentinels, unwanted):
             found.add(redis_sentinel_state.endpoint_of_reply(each))
             if not {"s_down", "o_down", "disconnected"} & set(each["flags"].split(",")):
                 usable.add(redis_sentinel_state.endpoint_of_reply(each))
-        wrong += [f"does not reach the {kind} {endpoint}" for endpoint in sorted(set(expected) - usable)]
-        wrong += [f"still knows the {kind} {endpoint}" for endpoint in sorted(found & set(unwanted))]
-    return wrong
+        problems += [f"cannot reach the {kind} {endpoint}" for endpoint in sorted(set(expected) - usable)]
+        problems += [f"still lists the {kind} {endpoint}" for endpoint in sorted(found & set(unwanted))]
+    return problems

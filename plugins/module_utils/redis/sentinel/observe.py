@@ -1,4 +1,4 @@
-"""What there is of a Sentinel on this machine: files, unit, what it watches, what it accepts. Reads only."""
+"""Observe the files, systemd unit, monitors and credentials of the local Sentinel. Read-only."""
 
 import os
 
@@ -19,14 +19,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 
 
 def installed_version():
-    """Return the version of the program, or '' where there is none that could be asked."""
+    """Return the installed Sentinel version, or "" if it is not installed."""
     return redis_server.version_of(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
 
 
 def observe(want: Want, link: Link) -> Have:
-    """Return what there is; without a running Sentinel, its file says what it watches.
+    """Return the current state. The monitors of a stopped Sentinel are read from its file.
 
-    `link` gets the connection to the Sentinel, where it runs.
+    Sets `link.client` to a connection if the Sentinel is running.
     """
     link.client = None
     path = want["conf"]["path"]
@@ -51,8 +51,8 @@ def observe(want: Want, link: Link) -> Have:
         "quorum": {},
         "lost": {},
         "open": [],
-        "expected": {each["name"]: _expected(each) for each in want["deployments"]},
-        # where each deployment's primary is, as far as it was asked; which must not be touched, and which nobody knows
+        "expected": {each["name"]: _list_expected_endpoints(each) for each in want["deployments"]},
+        # resolve_primaries() replaces the initial primaries with the current ones.
         "primaries": {each["name"]: each["initial"] for each in want["deployments"]},
         "blocked": {},
         "unknown": {},
@@ -109,34 +109,36 @@ def observe_members(want: Want, each: Watched) -> View:
 
 
 def _observe_users(want: Want, have: Have, link: Link):
-    """Observe the users that are ours, wanted and running, as a Sentinel puts their rules; '' is one that lacks."""
+    """Add the normalized wanted and running rules of the managed users to `have`. "" means that a user is absent."""
     in_file = redis_users.in_file(have["text"] or "")
-    there = redis_users.of_server(link.client) if link.client else {}
-    names = redis_users.ours([*there, *in_file], want["users"])
+    running = redis_users.of_server(link.client) if link.client else {}
+    names = redis_users.ours([*running, *in_file], want["users"])
     if not names:
         return
     rules = {("wanted", user["name"]): redis_users.rules(user) for user in want["users"]}
-    meanings = redis_shadow.of_a_sentinel({**rules, **{("file", name): words for name, words in in_file.items()}})
+    normalized = redis_shadow.of_a_sentinel({**rules, **{("file", name): words for name, words in in_file.items()}})
     if not link.client:
-        there = {name: meanings["file", name] for name in in_file}
-    # one that waits for its restart into another version reports rights in another way
-    same = not link.client or have["running_version"] == have["version"]
+        running = {name: normalized["file", name] for name in in_file}
+    # If the running version differs from the installed one, it normalizes rules differently.
+    is_comparable = not link.client or have["running_version"] == have["version"]
     for name in names:
-        wanted = meanings.get(("wanted", name), "") + (redis_users.NOBODY if name in have["no_password"] else "")
+        wanted = normalized.get(("wanted", name), "") + (redis_users.NOBODY if name in have["no_password"] else "")
         have["users"][redis_users.KEY + name] = wanted
-        have["users_running"][redis_users.KEY + name] = there.get(name, "") if same or name not in there else wanted
-        have["users_on_disk"] &= meanings.get(("file", name), "") == wanted
+        have["users_running"][redis_users.KEY + name] = (
+            running.get(name, "") if is_comparable or name not in running else wanted
+        )
+        have["users_on_disk"] &= normalized.get(("file", name), "") == wanted
 
 
 def reach(want: Want, reported, seconds=10):
-    """Return a client of this machine's Sentinel; its file knows where it listens and what it accepted before."""
+    """Connect to the local Sentinel, trying the addresses and passwords of its parsed file and of the inventory."""
     wanted = conf.read(want["conf"]["content"])["settings"]
-    had = reported["settings"]
-    old = [reported["own"].get("sentinel-pass"), " ".join(had.get("requirepass", [])), ""]
-    ports = [port for each in (had, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
+    current = reported["settings"]
+    old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", [])), ""]
+    ports = [port for each in (current, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
     return redis_server.connect(
-        had.get("bind", [])[:1] + wanted["bind"][:1],
-        # 0 is a door that is closed
+        current.get("bind", [])[:1] + wanted["bind"][:1],
+        # Port 0 is disabled.
         [port for port in ports if int(port)],
         [want["password"], *[each for each in old if each is not None]],
         seconds,
@@ -149,7 +151,8 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"[SENTINEL_WRONG_PROCESS] process {info['process_id']} answers in place of {want['unit']}"
+            f"[SENTINEL_WRONG_PROCESS] the Sentinel port is served by process {info['process_id']}, which is not "
+            f"{want['unit']}"
         )
     link.client = client
     have["running_version"] = info["redis_version"]
@@ -167,7 +170,7 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
         name = master["name"]
         in_file = reported["monitors"].get(name, conf.DEFAULTS)
         hooks = dict.fromkeys(conf.HOOKS, "")
-        # the password is not in SENTINEL MASTER, but every change of it is written into the file
+        # SENTINEL MASTER omits the password, but Sentinel saves every change of it to the file.
         have["monitors"][name] = {**in_file, **hooks, **{key: str(value) for key, value in master.items()}}
         have["flags"][name], have["quorum"][name] = master["flags"].split(","), quorum(client, name)
         others = {"replica": known(client, "REPLICAS", name), "sentinel": known(client, "SENTINELS", name)}
@@ -181,7 +184,7 @@ def _observe_sentinel(want: Want, have: Have, reported, link: Link):
 
 
 def quorum(client, name):
-    """Return why the Sentinels could not agree on a failover, '' where they could (SENTINEL CKQUORUM)."""
+    """Return the error of SENTINEL CKQUORUM, or "" if a failover is possible."""
     try:
         client.execute_command("SENTINEL", "CKQUORUM", name)
         return ""
@@ -190,7 +193,7 @@ def quorum(client, name):
 
 
 def known(client, kind, name):
-    """Return {endpoint: flags} of the replicas or the other Sentinels that a Sentinel knows."""
+    """Return {endpoint: flags} from SENTINEL REPLICAS or SENTINEL SENTINELS, as selected by `kind`."""
     found = map(pairs, client.execute_command("SENTINEL", kind, name))
     return {endpoint_of_reply(each): each["flags"].split(",") for each in found}
 
@@ -199,16 +202,16 @@ def endpoint_of_reply(reported):
     return redis_topology.endpoint_key(reported["ip"], reported["port"])
 
 
-def _expected(deployment):
+def _list_expected_endpoints(deployment):
     found = {}
     for kind, members in (("replica", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
-        # by their other door it may know them still
+        # During a TLS migration, the Sentinel may still list a member's other port.
         found[kind] = spellings(members) | {each["other"] for each in members if "other" in each}
     return found
 
 
 def spellings(endpoints):
-    """Return how Sentinel may report {address, port}: a name also as what it stands for."""
+    """Return the endpoints under which Sentinel may list [{address, port}], including resolved host names."""
     found, answers = set(), host_names.resolve([each["address"] for each in endpoints])
     for each in endpoints:
         resolved = answers[each["address"]]["addresses"]
@@ -217,7 +220,7 @@ def spellings(endpoints):
 
 
 def settle(want: Want, have: Have, names, seconds=30):
-    """Ask who is primary of these deployments; where that is about to change, wait for it for so long."""
+    """Add the current primaries of the named monitors to `have`. Wait up to `seconds` for a failover to finish."""
     for each in want["deployments"]:
         if each["name"] not in names:
             continue
@@ -229,47 +232,48 @@ def settle(want: Want, have: Have, names, seconds=30):
             "nodes": each["nodes"],
             "sentinels": each["sentinels"],
         }
-        former = have["monitors"].get(each["name"], {}).get("auth-pass", "")
-        nodes = list(dict.fromkeys([each["password"], each["auth_pass"], former]))
+        old_password = have["monitors"].get(each["name"], {}).get("auth-pass", "")
+        nodes = list(dict.fromkeys([each["password"], each["auth_pass"], old_password]))
 
-        def look(deployment=deployment, nodes=nodes):
+        def observe_view(deployment=deployment, nodes=nodes):
             return redis_topology.view(deployment, nodes, want["password"])
 
-        seen, decision = redis_topology.settle(look, deployment, seconds)
-        flags_of_all = [state["flags"] for state in seen["sentinels"].values()]
-        if any("failover_in_progress" in each for each in flags_of_all):
+        seen, decision = redis_topology.settle(observe_view, deployment, seconds)
+        all_flags = [state["flags"] for state in seen["sentinels"].values()]
+        if any("failover_in_progress" in each for each in all_flags):
             have["blocked"][each["name"]] = (
-                f"[SENTINEL_FAILOVER_IN_PROGRESS] A failover of {each['name']} is in progress, and after {seconds} s "
-                "it is not over: its monitor is left as it is. Run again when it is over."
+                f"[SENTINEL_FAILOVER_IN_PROGRESS] A failover of {each['name']} is still in progress after {seconds} "
+                "s, so its monitor was not changed. Rerun when the failover has finished."
             )
         else:
             have["blocked"].pop(each["name"], None)
         state = seen["nodes"].get(decision.primary or "", {"answers": True})
         if decision.primary is None:
             have["unknown"][each["name"]] = (
-                f"[REDIS_PRIMARY_UNKNOWN] The monitor of {each['name']} is not added: {text_of(decision.why)}."
+                f"[REDIS_PRIMARY_UNKNOWN] Cannot add the monitor {each['name']}: {text_of(decision.why)}."
             )
         elif not state["answers"] and not want["check"]:
             have["unknown"][each["name"]] = (
-                f"[SENTINEL_PRIMARY_UNREACHABLE] The monitor of {each['name']} is not added: its primary "
-                f"{decision.primary} does not answer ({state['why']})."
+                f"[SENTINEL_PRIMARY_UNREACHABLE] Cannot add the monitor {each['name']}: its primary "
+                f"{decision.primary} is unreachable ({state['why']})."
             )
         else:
             have["primaries"][each["name"]] = decision.primary
-        there = have["monitors"].get(each["name"], {})
-        if "ip" in there and not want["check"] and not _lets_in(each, there):
+        monitor = have["monitors"].get(each["name"], {})
+        if "ip" in monitor and not want["check"] and not _accepts_credentials(each, monitor):
             have["blocked"][each["name"]] = (
-                f"[SENTINEL_AUTH_PASS_REJECTED] {each['name']} does not take the password by which Sentinels are to "
-                "log in, so that its monitor is left as it is. Run without --limit: the instances take it first."
+                f"[SENTINEL_AUTH_PASS_REJECTED] The primary of {each['name']} rejects the new credentials for "
+                "Sentinel, so its monitor was not changed. Rerun without --limit, so that the instances are updated "
+                "first."
             )
 
 
-def _lets_in(each: Watched, there):
-    """Whether the primary takes the login that a monitor is about to get; what it has had all along is not tried."""
+def _accepts_credentials(each: Watched, monitor):
+    """Whether the primary accepts a monitor's new credentials. Unchanged credentials are not tested."""
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
-    if (there.get("auth-user", ""), there.get("auth-pass")) == (user, password):
+    if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
         return True
-    client = redis_server.Client(there["ip"], int(there["port"]), user, password, connect_seconds=2, seconds=2)
+    client = redis_server.Client(monitor["ip"], int(monitor["port"]), user, password, connect_seconds=2, seconds=2)
     try:
         client.execute_command("PING")
     except redis_server.RedisError as error:

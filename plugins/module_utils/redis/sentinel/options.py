@@ -1,4 +1,4 @@
-"""What a module takes of the Sentinel of a machine."""
+"""The module options of a Sentinel, and their conversion to the desired state."""
 
 import typing
 
@@ -39,7 +39,7 @@ SENTINEL = {
 
 
 def wanted(params, phase, check=False) -> Want:
-    """Return what is wanted of the Sentinel in a phase; `observe` only looks."""
+    """Return the desired state of the Sentinel for a phase."""
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],

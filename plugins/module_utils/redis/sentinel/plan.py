@@ -1,7 +1,7 @@
-"""What to do so that a Sentinel is what the inventory says: pure, so that each decision is a test case.
+"""Plan the changes that make a Sentinel match the inventory. Pure.
 
-A step belongs to a phase. All Sentinels finish one before any begins the next, so they keep talking to each other while
-their password changes: each accepts both, then each uses the new one, then each forgets the old one.
+Each step belongs to a phase, and all Sentinels finish a phase before the next one begins. This keeps them connected
+during a password change: all accept both passwords, then all use the new one, then all remove the old one.
 """
 
 import typing
@@ -21,13 +21,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.refused import refuse
 
-# To TLS and back they `move` one after the other: clients are answered all the while.
+# The `move` phase enables or disables TLS on one Sentinel at a time, so that clients can always reach one.
 PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
 PASSWORD = "requirepass"
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Empty means that all is as it should be."""
+    """Return the steps in order, or [] if the Sentinel matches the inventory."""
     refuse(want, have)
     steps = _plan_steps(want, have)
     if not has_failed_member(want):
@@ -57,32 +57,38 @@ def _list_unaffected(want: Want) -> list[str]:
 def _plan_steps(want: Want, have: Have) -> list[Step]:
     text = want["conf"]["content"]
     wanted = conf.read(conf.known_to(text, have["running_version"] or have["version"]))
-    steps = [_step("make password", name=name) for name in have["no_password"]] + _files(want, have)
-    due = {"certificate": have["certificate"], "client certificate": have["client_certificate"]}
-    steps += [_step(do, why=[{"name": reason}]) for do, reason in due.items() if reason]
-    why = _only_at_start(want, have, wanted)
+    steps = [_step("make password", name=name) for name in have["no_password"]] + _plan_files(want, have)
+    renewals = {"certificate": have["certificate"], "client certificate": have["client_certificate"]}
+    steps += [_step(do, why=[{"name": reason}]) for do, reason in renewals.items() if reason]
+    why = _find_restart_reasons(want, have, wanted)
     at_start = [reason["name"] for reason in why]
-    changes = _changes(want, have, wanted, at_start)
+    changes = _plan_live_changes(want, have, wanted, at_start)
     enable = [] if have["unit"]["enabled"] == "enabled" else [_step("enable", unit=want["unit"])]
     if have["running_version"] is None:
         start = [_step("start", unit=want["unit"])]
         if have["first"]:
             names = [name for name in _list_unaffected(want) if _may_add(name, have)]
-            monitors = [_monitor(each, have) for each in want["deployments"] if each["name"] in names]
+            monitors = [_build_monitor(each, have) for each in want["deployments"] if each["name"] in names]
             steps.append(_step("write", path=want["conf"]["path"], monitors=monitors))
-            return steps + start + enable + _users(want, have)
-        edit = [_step("edit", path=want["conf"]["path"], why=why)] if why else _attributes(want, have)
-        return steps + edit + start + enable + changes + _users(want, have)
+            return steps + start + enable + _plan_users(want, have)
+        edit = [_step("edit", path=want["conf"]["path"], why=why)] if why else _plan_permissions(want, have)
+        return steps + edit + start + enable + changes + _plan_users(want, have)
     if why and not have["blocked"]:
         phase = "move" if "tls-replication" in at_start else "restart"
         steps.append(_step("restart", phase, unit=want["unit"], why=why))
-    steps += _attributes(want, have) + changes + enable + _users(want, have) + _passwords(want, have, wanted)
-    steps += _removed(want, have) + (_forgotten(want, have) if want["forget"] else _plan_resets(have))
+    steps += (
+        _plan_permissions(want, have)
+        + changes
+        + enable
+        + _plan_users(want, have)
+        + _plan_password_rotation(want, have, wanted)
+    )
+    steps += _plan_file_removal(want, have) + (_plan_forget(want, have) if want["forget"] else _plan_resets(have))
     return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
 
 
 def needed(want: Want, have: Have) -> list[str]:
-    """Return the deployments whose servers have to be asked before the steps are taken."""
+    """Return the monitors whose current primary must be queried before the steps are applied."""
     names = _list_unaffected(want)
     steps = plan(want, have)
     if any(step["do"] in ("restart", "write") for step in steps):
@@ -94,19 +100,21 @@ def _step(do, phase="change", **more) -> Step:
     return typing.cast("Step", {"do": do, "phase": phase, **more})
 
 
-# -- files
+# -- Files
 
 
-def _files(want: Want, have: Have) -> list[Step]:
+def _plan_files(want: Want, have: Have) -> list[Step]:
     changed = [file for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
-    steps = [_step("write", path=file["path"], **_unmodified(file, have)) for file in changed if not file.get("absent")]
+    steps = [
+        _step("write", path=file["path"], **_preserve_mtime(file, have)) for file in changed if not file.get("absent")
+    ]
     if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
         steps.append(_step("reload units"))
     return steps
 
 
-def _unmodified(file: WantedFile, have: Have):
-    """Return the time a file of the unit keeps where only its comments change: nobody restarts for a comment."""
+def _preserve_mtime(file: WantedFile, have: Have):
+    """Return {modified: mtime} if only the comments of a unit file change. Keeping the time avoids a restart."""
     found = have["files"].get(file["path"])
     if not found or not file.get("unit"):
         return {}
@@ -114,8 +122,8 @@ def _unmodified(file: WantedFile, have: Have):
     return {"modified": found["mtime"]} if same else {}
 
 
-def _removed(want: Want, have: Have) -> list[Step]:
-    """Return the steps that remove files; last, since a Sentinel whose hook is missing does not start."""
+def _plan_file_removal(want: Want, have: Have) -> list[Step]:
+    """Return the steps that remove files. They run last, because Sentinel does not start if a hook is missing."""
     return [
         _step("remove", phase="finish", path=file["path"])
         for file in want["files"]
@@ -124,18 +132,18 @@ def _removed(want: Want, have: Have) -> list[Step]:
 
 
 def strangers(each: Watched, have: Have) -> dict[str, list[str]]:
-    """Return what a Sentinel knows of a deployment and the inventory lacks, as {kind: endpoints}."""
+    """Return {kind: endpoints} for the members that the Sentinel lists but that are not in the inventory."""
     knows, expected = have["knows"].get(each["name"], {}), have["expected"][each["name"]]
     return {kind: [endpoint for endpoint in knows.get(kind, []) if endpoint not in expected[kind]] for kind in expected}
 
 
-def _forgotten(want: Want, have: Have) -> list[Step]:
-    """Return the steps that make the Sentinel forget what left; it counts them otherwise for ever."""
+def _plan_forget(want: Want, have: Have) -> list[Step]:
+    """Return the steps that remove unknown members. Sentinel would otherwise count them indefinitely."""
     found = {each["name"]: strangers(each, have) for each in want["deployments"] if each["name"] not in have["blocked"]}
     return [
-        _step("forget", phase="forget", name=name, endpoints=sorted(left["replica"] + left["sentinel"]))
-        for name, left in found.items()
-        if any(left.values())
+        _step("forget", phase="forget", name=name, endpoints=sorted(unknown["replica"] + unknown["sentinel"]))
+        for name, unknown in found.items()
+        if any(unknown.values())
     ]
 
 
@@ -158,20 +166,20 @@ def list_unmanaged(want: Want, have: Have) -> list[str]:
     ]
 
 
-def _attributes(want: Want, have: Have) -> list[Step]:
+def _plan_permissions(want: Want, have: Have) -> list[Step]:
     found = have["files"].get(want["conf"]["path"])
     differs = found and files.differs({**want["conf"], "content": None}, found)
     return [_step("attributes", path=want["conf"]["path"])] if differs else []
 
 
-# -- what only a start can change
+# -- Changes that require a restart
 
 
-def _only_at_start(want: Want, have: Have, wanted) -> list[Reason]:
-    """Return what differs and needs a start, as {name, have, want}."""
+def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
+    """Return the differences that require a restart."""
     if have["first"] and have["running_version"] is None:
         return []
-    stands = have["running_version"] is not None and conf.live(have["running_version"])
+    is_live_configurable = have["running_version"] is not None and conf.live(have["running_version"])
     why: list[Reason] = [] if have["ours"] else [{"name": f"{want['conf']['path']} was not written by Cistern"}]
     why += [
         _reason(name, have["settings"].get(name), args)
@@ -185,25 +193,25 @@ def _only_at_start(want: Want, have: Have, wanted) -> list[Reason]:
         {"name": option, "have": have["own"].get(option), "want": value}
         for option, value in wanted["own"].items()
         if have["own"].get(option) != value
-        and (not stands or (moved and option.startswith("announce-") and option != "announce-hostnames"))
+        and (not is_live_configurable or (moved and option.startswith("announce-") and option != "announce-hostnames"))
     ]
-    if not stands and have["passwords"] != [conf.digest(want["password"])]:
+    if not is_live_configurable and have["passwords"] != [conf.digest(want["password"])]:
         why.append({"name": PASSWORD, "have": "", "want": ""})
     for each in want["deployments"]:
-        there = have["monitors"].get(each["name"], {})
+        monitor = have["monitors"].get(each["name"], {})
         why += [
-            {"name": f"{each['name']} {option}", "have": there.get(option, ""), "want": path}
+            {"name": f"{each['name']} {option}", "have": monitor.get(option, ""), "want": path}
             for option, path in want["hooks"].items()
-            if there.get(option, "") != path
+            if monitor.get(option, "") != path
         ]
-    return why + _of_the_unit(want, have)
+    return why + _find_unit_restart_reasons(want, have)
 
 
 def _reason(name, before, after) -> Reason:
     return {"name": name, "have": None if before is None else " ".join(before), "want": " ".join(after)}
 
 
-def _of_the_unit(want: Want, have: Have) -> list[Reason]:
+def _find_unit_restart_reasons(want: Want, have: Have) -> list[Reason]:
     if have["running_version"] is None:
         return []
     why: list[Reason] = []
@@ -212,23 +220,23 @@ def _of_the_unit(want: Want, have: Have) -> list[Reason]:
     elif have["unit"]["replaced"]:
         why.append({"name": f"{have['unit']['replaced']} was replaced by an upgrade"})
     if "tls-port" in have["settings"] and (have["certificate"] or have["unread"]):
-        why.append({"name": "it reads its certificate at a start alone"})
+        why.append({"name": "Sentinel loads its certificate only at startup"})
     for file in want["files"]:
         found = have["files"].get(file["path"])
-        changed = files.differs(file, found) and not _unmodified(file, have)
+        changed = files.differs(file, found) and not _preserve_mtime(file, have)
         if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
             why.append({"name": file["path"]})
     return why
 
 
-# -- what changes while it runs
+# -- Runtime changes
 
 
 def _may_add(name, have: Have) -> bool:
     return name not in have["blocked"] and name not in have["unknown"]
 
 
-def _monitor(each: Watched, have: Have) -> Monitor:
+def _build_monitor(each: Watched, have: Have) -> Monitor:
     address, port = have["primaries"][each["name"]].rsplit(" ", 1)
     return {"name": each["name"], "address": address, "port": port, "quorum": each["quorum"], "set": _settings(each)}
 
@@ -237,10 +245,10 @@ def _settings(each: Watched) -> dict[str, str]:
     return {"auth-pass": each["auth_pass"], **{name: str(value) for name, value in each["settings"].items()}}
 
 
-def _changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
-    """Return what is set by SENTINEL REMOVE, CONFIG SET, MONITOR and SET, names before the monitors that need them."""
-    stay = {*have["blocked"], *list_unmanaged(want, have), *[each["name"] for each in want["deployments"]]}
-    steps = [_step("unmonitor", name=name) for name in have["monitors"] if name not in stay]
+def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
+    """Return the SENTINEL REMOVE, CONFIG SET, MONITOR and SET steps. Host name options precede the monitors."""
+    kept = {*have["blocked"], *list_unmanaged(want, have), *[each["name"] for each in want["deployments"]]}
+    steps = [_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
     own = {
         option: value
         for option, value in wanted["own"].items()
@@ -249,37 +257,41 @@ def _changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
     if own:
         steps.append(_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
     for each in want["deployments"]:
-        there = have["monitors"].get(each["name"])
-        moved = "tls-replication" not in at_start and conf.get_primary(there or {}) in redis_tls.doors_of(each["nodes"])
+        monitor = have["monitors"].get(each["name"])
+        moved = "tls-replication" not in at_start and conf.get_primary(monitor or {}) in redis_tls.doors_of(
+            each["nodes"]
+        )
         if moved and _may_add(each["name"], have):
             steps.append(_step("unmonitor", name=each["name"]))
-            there = None
-        if there is None:
-            steps += [_step("monitor", **_monitor(each, have))] if _may_add(each["name"], have) else []
+            monitor = None
+        if monitor is None:
+            steps += [_step("monitor", **_build_monitor(each, have))] if _may_add(each["name"], have) else []
         elif each["name"] not in have["blocked"]:
-            steps += _set(each, there, redis_tls.PATIENT[:1] if "tls-replication" in at_start else ())
+            steps += _plan_monitor_settings(
+                each, monitor, redis_tls.PATIENT[:1] if "tls-replication" in at_start else ()
+            )
     return steps
 
 
-def _set(each: Watched, there, later) -> list[Step]:
-    # taken out of the inventory: back to Sentinel's own default
-    usual = {option: conf.DEFAULTS[option] for option in ("auth-user", "master-reboot-down-after-period")}
-    wanted = {**usual, "quorum": str(each["quorum"]), **_settings(each)}
-    found = {**usual, **there, **{option: wanted.get(option) for option in later}}
+def _plan_monitor_settings(each: Watched, monitor, deferred) -> list[Step]:
+    # Options that were removed from the inventory revert to Sentinel's defaults.
+    defaults = {option: conf.DEFAULTS[option] for option in ("auth-user", "master-reboot-down-after-period")}
+    wanted = {**defaults, "quorum": str(each["quorum"]), **_settings(each)}
+    found = {**defaults, **monitor, **{option: wanted.get(option) for option in deferred}}
     drift = {option: value for option, value in wanted.items() if found.get(option, "") != value}
     if not drift:
         return []
-    return [_step("set", name=each["name"], have={option: there.get(option, "") for option in drift}, want=drift)]
+    return [_step("set", name=each["name"], have={option: monitor.get(option, "") for option in drift}, want=drift)]
 
 
-def _users(want: Want, have: Have) -> list[Step]:
-    """Return the steps about local users; Sentinel writes its file after each."""
+def _plan_users(want: Want, have: Have) -> list[Step]:
+    """Return the steps for the managed users. Each step also saves sentinel.conf."""
     steps = [_step(**step) for step in redis_users.differ(have["users"], have["users_running"])]
     return steps if steps or have["users_on_disk"] else [_step("flush", path=want["conf"]["path"])]
 
 
-def _passwords(want: Want, have: Have, wanted) -> list[Step]:
-    """Return how the password of the Sentinel itself changes, where that can be done while it runs."""
+def _plan_password_rotation(want: Want, have: Have, wanted) -> list[Step]:
+    """Return the steps that rotate the Sentinel's own password, if its version supports that at runtime."""
     if not conf.live(have["running_version"]):
         return []
     new, steps = conf.digest(want["password"]), []

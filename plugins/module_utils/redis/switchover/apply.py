@@ -1,19 +1,19 @@
-"""A planned switchover: another instance becomes primary, and no acknowledged write is lost.
+"""Apply a planned switchover, which promotes a replica without losing acknowledged writes.
 
-Writes are paused at the primary; what every candidate has then is all there is. A pause ends by itself, and Sentinel
-may not demote a paused primary before it ends. What keeps the old primary from taking writes after that is
-min-replicas-to-write: it is at least 1 while the switchover lasts, and replicas leave a primary that is no longer one.
+Writes are paused on the primary until every candidate has caught up. The pause expires automatically, and Sentinel may
+be unable to demote the primary before then. min-replicas-to-write is therefore at least 1 during the switchover: once
+its replicas have left, the old primary rejects writes.
 
-Killed at any point (SIGKILL), this is left, and no acknowledged write is lost:
+State after SIGKILL (no acknowledged write is lost in any case):
 
-before the pause       raised priorities, which are still an order; the next run takes them back
-in the first pause     it ends by itself after 3 s; the old primary sends no pings until the next run
-in the long pause      Sentinel fails over by itself, or the pause ends after 60 s; min-replicas-to-write may be 1 for 0
-during the failover    Sentinel completes it and demotes the old primary, which has no replica and so takes no write
-after the failover     the next run makes the old primary a replica and takes the priorities back
-without Sentinel       between `promote` and `follow` there are two primaries: the clients' one goes on with its
-                       replicas, the new one has none and takes no write; the next run makes it a replica again
-with Redis 6.0         the primary refuses writes from `close` on, until the next run of this or of site.yml
+before the pause       priorities are raised but still valid; the next run resets them
+in the first pause     the pause expires after 3 s; the old primary sends no replication pings until the next run
+in the long pause      Sentinel fails over, or the pause expires after 60 s; min-replicas-to-write may be 1 instead of 0
+during the failover    Sentinel completes it and demotes the old primary, which has no replica and so rejects writes
+after the failover     the next run makes the old primary a replica and resets the priorities
+without Sentinel       between `promote` and `follow` there are two primaries; the old one keeps its clients and
+                       replicas, and the new one has no replica and rejects writes; the next run demotes it again
+with Redis 6.0         from `close` on, the primary rejects writes until the next switchover or run of site.yml
 """
 
 import time
@@ -33,7 +33,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.paus
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import MARK, PING, REPLICAS, describe
 
-# Seconds.
+# Timeouts in seconds: for the Sentinels to agree, and for the replicas to synchronize.
 AGREE, IN_SYNC = 10, 60
 # Limits the wait for Sentinel, whose failover-timeout can be arbitrarily long.
 FAILOVER_TIMEOUT_SECONDS = 300
@@ -43,35 +43,35 @@ def switch(deployment: Deployment, passwords, sentinel_password, target=None, re
     """Make `target`, or the best replica, primary. Returns the endpoint of the new primary."""
     servers = Servers(deployment, passwords, sentinel_password)
     try:
-        have, steps = servers.ready(target)
+        have, steps = servers.wait_for_plan(target)
     except (Refused, *ERRORS) as error:
         raise Failed(with_default("[SWITCHOVER_FAILED]", error)) from error
     return take(servers, steps, have, report)
 
 
 def take(servers, steps: list[Step], have: Have, report):
-    """Take the steps; where one fails, put back what was changed. Returns who is primary at the end."""
+    """Apply the steps and return the endpoint of the resulting primary. On an error, roll back and raise Failed."""
     run = Run(servers, have)
     try:
         for step in steps:
             getattr(run, step["do"].replace(" ", "_"))(step)
             report(describe(step, servers.hosts, run.took))
     except BaseException as error:
-        left = run.put_back()
+        rollback_errors = run.roll_back()
         if not isinstance(error, (Failed, RuntimeError, *ERRORS)):
             raise
         names = servers.hosts
-        end = (
+        outcome = (
             f"[SWITCHOVER_PRIMARY_CHANGED] {names.get(run.new, run.new)} is primary now"
             if run.new
             else "[SWITCHOVER_PRIMARY_UNCHANGED] the primary has not changed"
         )
-        raise Failed("; ".join([with_default("[SWITCHOVER_FAILED]", error), *left, end])) from error
+        raise Failed("; ".join([with_default("[SWITCHOVER_FAILED]", error), *rollback_errors, outcome])) from error
     return run.new or have["primary"]
 
 
 class Run(TemporaryChanges):
-    """The steps of a switchover, and what has to be put back where one fails."""
+    """Applies and rolls back the steps of a switchover. Each kind of step has a method of the same name."""
 
     def __init__(self, servers, have: Have):
         super().__init__(servers, have)
@@ -82,39 +82,39 @@ class Run(TemporaryChanges):
         self.failover_deadline = 0.0
         self.early: typing.Optional[str] = None
 
-    # -- another primary
+    # -- Promotion
 
     def fail_over(self, step):
         self.waiting, self.failover_deadline = step, time.monotonic() + FAILOVER_TIMEOUT_SECONDS
         self.servers.sentinel(step["by"], "FAILOVER", redis_topology.monitor_name(self.servers.deployment))
         self._outcome()
         if not self.new:
-            raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel gave the failover up, and its log says why")
+            raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel aborted the failover; see its log")
 
     def _outcome(self):
-        """Wait until the failover has ended. While it may still complete, writes stay where they are."""
-        by, began = self.waiting["by"], time.monotonic()
-        limit, renewed, heard = AGREE, began, began
+        """Wait until the failover has completed or been aborted. Keep writes paused while it can still complete."""
+        coordinator, began = self.waiting["by"], time.monotonic()
+        limit, renewed, last_reply = AGREE, began, began
         while time.monotonic() - began < limit:
-            self._follow_early()
+            self._demote_early()
             try:
-                reported, state = self.servers.reported_primary(by), self.servers.master(by)
-                heard, limit = time.monotonic(), state["failover_timeout"] + AGREE
+                reported, state = self.servers.reported_primary(coordinator), self.servers.master(coordinator)
+                last_reply, limit = time.monotonic(), state["failover_timeout"] + AGREE
                 if reported == self.old and "failover_in_progress" not in state["flags"]:
-                    reported = self.servers.reported_primary(by)
+                    reported = self.servers.reported_primary(coordinator)
                     if reported == self.old:
                         break
             except ERRORS:
-                # it may have gone with its host; the others tell whether it came to a new primary
+                # The coordinating Sentinel may be down. Ask the others whether there is a new primary.
                 reported = next(
                     (
                         endpoint
-                        for endpoint in map(self._reported_primary, self._monitoring())
+                        for endpoint in map(self._query_primary, self._list_monitoring_sentinels())
                         if endpoint not in (None, self.old)
                     ),
                     None,
                 )
-                if not reported and time.monotonic() - heard > AGREE:
+                if not reported and time.monotonic() - last_reply > AGREE:
                     break
             if reported not in (None, self.old) and self._is_primary(reported):
                 self.new, self.waiting = reported, {}
@@ -122,22 +122,23 @@ class Run(TemporaryChanges):
             if time.monotonic() > self.failover_deadline:
                 raise Failed(
                     f"[SWITCHOVER_FAILOVER_TIMEOUT] the failover is still in progress after {FAILOVER_TIMEOUT_SECONDS} "
-                    f"s; see the Sentinel log on {self.servers.sentinels[by]}"
+                    f"s; see the Sentinel log on {self.servers.sentinels[coordinator]}"
                 )
             if self.paused and time.monotonic() - renewed > 20:
                 renewed = time.monotonic()
                 self.servers.command(self.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")
             time.sleep(TICK)
         self.waiting = {}
-        # one that was promoted and not seen goes back
+        # Record a replica that was promoted without Sentinel reporting it, so that the rollback demotes it.
         self.promoted = next(
             (endpoint for endpoint in self.hosts if endpoint != self.old and self._is_primary(endpoint)), None
         )
 
-    def _follow_early(self):
-        """Without a pause, Sentinel's own messages go into the old primary's stream: make it a replica early.
+    def _demote_early(self):
+        """Without a pause, demote the old primary as soon as a candidate is promoted.
 
-        A stream that is longer than the new primary's costs every replica a full copy of the data.
+        Sentinel's hello messages advance its replication offset. If that passes the new primary's offset, every replica
+        needs a full synchronization.
         """
         if not self.paused and not self.early:
             self.early = next((endpoint for endpoint in self.waiting["among"] if self._is_primary(endpoint)), None)
@@ -161,45 +162,45 @@ class Run(TemporaryChanges):
     def follow(self, step):
         endpoint = step["endpoint"]
         if self.promoted and endpoint == self.old:
-            # from here on there is no way back
+            # From here on, the switchover cannot be rolled back.
             self.new, self.promoted = self.promoted, None
         commands = [["REPLICAOF", *str(self.new or step["of"]).rsplit(" ", 1)]]
-        # a pause cannot be seen: the pings stay off as long as it lasts, so that the next run knows of it
-        back = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
-        self.servers.together(endpoint, *commands, *sets(back), ["CONFIG", "REWRITE"])
-        for name in back:
+        # Redis does not report a pause. Keep pings disabled until it ends, so that a later run can detect it.
+        original = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
+        self.servers.together(endpoint, *commands, *sets(original), ["CONFIG", "REWRITE"])
+        for name in original:
             del self.changed[endpoint][name]
         if self.began is None:
-            # an interrupted run may have left it paused
+            # An interrupted run may have left the instance paused.
             self._release(endpoint)
 
-    # -- writes again
+    # -- Resuming writes
 
     def resume(self, step):
-        """Let clients go when any Sentinel sends them to the new primary, and that one has the replica it needs."""
+        """Release the clients once all Sentinels report the new primary and it has a replica, or after 0.5 s."""
         until = time.monotonic() + 0.5
-        while time.monotonic() < until and not self._is_known():
+        while time.monotonic() < until and not self._is_new_primary_ready():
             time.sleep(TICK)
         self._release(step["endpoint"])
         self.paused = False
         self.took = time.monotonic() - (self.began or time.monotonic())
         for endpoint in list(self.changed):
-            self.put_settings_back(endpoint)
+            self.restore_settings(endpoint)
 
-    def _is_known(self):
-        least = min(1, self.have["nodes"][self.new or self.old]["settings"][REPLICAS] % MARK)
-        reported = all(self._reported_primary(endpoint) == self.new for endpoint in self._monitoring())
-        return reported and len(self.servers.state(self.new)["replicas"]) >= least
+    def _is_new_primary_ready(self):
+        required = min(1, self.have["nodes"][self.new or self.old]["settings"][REPLICAS] % MARK)
+        reported = all(self._query_primary(endpoint) == self.new for endpoint in self._list_monitoring_sentinels())
+        return reported and len(self.servers.state(self.new)["replicas"]) >= required
 
     def _release(self, endpoint):
-        """Close the connections of clients, whose waiting writes go with them, then let the others through."""
+        """Disconnect the clients, which discards their blocked writes, and then end the pause."""
         commands = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
-        self.servers.together(endpoint, *commands, *self.unpausing(endpoint))
+        self.servers.together(endpoint, *commands, *self.build_unpause_commands(endpoint))
 
-    def _monitoring(self):
+    def _list_monitoring_sentinels(self):
         return [endpoint for endpoint, state in self.have["sentinels"].items() if state["answers"] and state["primary"]]
 
-    def _reported_primary(self, endpoint):
+    def _query_primary(self, endpoint):
         try:
             return self.servers.reported_primary(endpoint)
         except ERRORS:
@@ -218,17 +219,19 @@ class Run(TemporaryChanges):
                 raise Failed(with_default("[SWITCHOVER_SYNC_TIMEOUT]", f"{reasons} after {IN_SYNC} s"))
             time.sleep(0.1)
 
-    # -- and where a step fails
+    # -- Rollback
 
-    def put_back(self):
-        """Undo what is not to stay, as far as the servers answer. Returns what could not be, as sentences."""
-        left = []
+    def roll_back(self):
+        """Undo the temporary changes on all reachable servers. Return a message for each action that failed."""
+        failures = []
 
-        def attempt(what, function, *args):
+        def attempt(action, function, *args):
             try:
                 function(*args)
             except (Failed, RuntimeError, *ERRORS) as error:
-                left.append(f"[SWITCHOVER_ROLLBACK_FAILED] {what} failed ({error}), and the next run takes it up")
+                failures.append(
+                    f"[SWITCHOVER_ROLLBACK_FAILED] {action} failed ({error}); rerun to complete the rollback"
+                )
 
         if self.waiting:
             attempt("waiting for the end of the failover", self._outcome)
@@ -236,17 +239,17 @@ class Run(TemporaryChanges):
             attempt(f"making {self.hosts[self.promoted]} a replica again", self._demote, self.promoted)
         if self.new and self.took is None:
             attempt(f"making {self.hosts[self.old]} a replica", self.follow, {"endpoint": self.old, "of": self.new})
-        # a primary that two may think to be keeps its writes to itself until it is none, or until the next run
-        if not left:
+        # After a failed action there may be two primaries, so keep writes blocked until a demotion or the next run.
+        if not failures:
             if self.paused:
                 attempt(f"ending the pause of {self.hosts[self.old]}", self._unpause)
             for endpoint in list(self.changed):
-                what = f"setting {', '.join(self.changed[endpoint])} of {self.hosts[endpoint]} back"
-                attempt(what, self.put_settings_back, endpoint)
+                action = f"restoring {', '.join(self.changed[endpoint])} on {self.hosts[endpoint]}"
+                attempt(action, self.restore_settings, endpoint)
         for endpoint, value in list(self.priorities.items()):
-            what = f"setting replica-priority of {self.hosts[endpoint]} back"
-            attempt(what, self.lower, {"endpoint": endpoint, "to": value})
-        return left
+            action = f"restoring replica-priority on {self.hosts[endpoint]}"
+            attempt(action, self.lower, {"endpoint": endpoint, "to": value})
+        return failures
 
     def _unpause(self):
         if self.new:

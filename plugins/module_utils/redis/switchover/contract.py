@@ -1,4 +1,4 @@
-"""What is wanted of a switchover, what its servers are, and what is done about it."""
+"""Types for the request, the observed state and the steps of a switchover."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 
 class Want(typing.TypedDict):
     deployment: Deployment
-    # the endpoint that shall be primary, None for the best
+    # the endpoint to promote, or None for the best replica
     target: str | None
 
 
@@ -23,7 +23,7 @@ class _Do(typing.TypedDict):
     do: str
 
 
-# at which Sentinel, and for which replica a moment is waited for; for whom a rival steps back
+# `by` is the endpoint of the coordinating Sentinel, and `for` is that of the replica to promote.
 _By = typing.TypedDict("_By", {"by": str, "for": typing.Optional[str]}, total=False)
 
 
@@ -34,5 +34,5 @@ class Step(_Do, _By, total=False):
     setting: str
     priorities: dict[str, int]
     moment: _By | None
-    # of these replicas
+    # the endpoints of the candidates
     among: list[str]

@@ -1,4 +1,4 @@
-"""The servers of a deployment as a switchover needs them: connections that stay open, because each moment counts."""
+"""Observe a deployment for a switchover. Connections stay open to keep the write pause short."""
 
 import time
 
@@ -14,7 +14,7 @@ ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
 
 class Servers:
-    """The instances and Sentinels of a deployment, each by its endpoint. All are reached over the network."""
+    """Network connections to the instances and Sentinels of a deployment, by endpoint."""
 
     def __init__(self, deployment: Deployment, passwords, sentinel_password):
         self.deployment: Deployment = {**deployment, "me": None}
@@ -24,8 +24,8 @@ class Servers:
         self._sentinel_password = sentinel_password
         self._clients: dict = {}
 
-    def ready(self, target, seconds=20) -> tuple[Have, list[Step]]:
-        """Return what there is and the steps; waits so long for Sentinels that do not see the replicas yet."""
+    def wait_for_plan(self, target, seconds=20) -> tuple[Have, list[Step]]:
+        """Return the observed state and the plan. Wait up to `seconds` for the Sentinels to discover the replicas."""
         until = time.monotonic() + seconds
         while True:
             have = self.observe()
@@ -36,7 +36,7 @@ class Servers:
                     raise
                 time.sleep(0.5)
 
-    # -- one server
+    # -- Single servers
 
     def _client(self, endpoint, sentinel=False):
         if endpoint not in self._clients:
@@ -44,13 +44,13 @@ class Servers:
         return self._clients[endpoint]
 
     def connect(self, endpoint, seconds, sentinel=False):
-        """Return a connection of its own, whose calls may take so long."""
+        """Return a new connection with a timeout of `seconds`."""
         passwords = [self._sentinel_password] if sentinel else self._passwords
         address, port = endpoint.rsplit(" ", 1)
         return redis_server.reach(address, port, passwords, seconds, sentinel)
 
-    def _again(self, endpoint, sentinel, command):
-        """Ask once more where the connection was lost: a server that changes its part closes those it has."""
+    def _call_with_retry(self, endpoint, sentinel, command):
+        """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
         try:
             return command(self._client(endpoint, sentinel))
         except redis_server.RedisError:
@@ -60,24 +60,24 @@ class Servers:
             return command(self._client(endpoint, sentinel))
 
     def command(self, endpoint, *words):
-        return self._again(endpoint, False, lambda client: client.execute_command(*words))
+        return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
 
     def state(self, endpoint):
-        return redis_topology.node_state(self._again(endpoint, False, lambda client: client.info()))
+        return redis_topology.node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
     def together(self, endpoint, *commands):
-        """Run commands as one: all of them or, where we are killed, none. Raises what the first bad one says."""
-        self._again(endpoint, False, lambda client: client.together(*commands))
+        """Run commands in one transaction, so that a killed run applies all or none. Raises the first error reply."""
+        self._call_with_retry(endpoint, False, lambda client: client.together(*commands))
 
     def setting(self, endpoint, name):
         answer = pairs(self.command(endpoint, "CONFIG", "GET", name))
         return int(answer[name])
 
     def sentinel(self, endpoint, *words):
-        return self._again(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
+        return self._call_with_retry(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
 
     def reported_primary(self, endpoint):
-        """Return the primary that this Sentinel names to clients: the new one as soon as it knows of its promotion."""
+        """Return the primary that this Sentinel reports to clients, which changes as soon as it sees the promotion."""
         address = self.sentinel(endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.monitor_name(self.deployment))
         return redis_topology.endpoint_key(*address) if address else None
 
@@ -86,7 +86,7 @@ class Servers:
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
     def replicas_known_to(self, endpoint):
-        """Return {endpoint: {priority, age, flags}} of the replicas a Sentinel knows; its news are `age` ms old."""
+        """Return {endpoint: {priority, age, flags}} for a Sentinel's replicas. `age` is the ms since its last INFO."""
         known = [
             pairs(each) for each in self.sentinel(endpoint, "REPLICAS", redis_topology.monitor_name(self.deployment))
         ]
@@ -99,30 +99,30 @@ class Servers:
             for each in known
         }
 
-    # -- all of them
+    # -- The whole deployment
 
     def look(self) -> View:
         return redis_topology.view(self.deployment, self._passwords, self._sentinel_password)
 
     def observe(self, seconds=30) -> Have:
-        """Return what there is, once nothing is about to change it, or after so many seconds."""
+        """Return the current state, after waiting up to `seconds` for the primary to settle."""
         seen, decision = redis_topology.settle(self.look, self.deployment, seconds)
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
-                # INFO has the priority of a replica only
+                # INFO reports the priority only for replicas.
                 state["priority"] = self.setting(endpoint, "replica-priority")
                 state["settings"] = {name: self.setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
         for endpoint, sentinel in seen["sentinels"].items():
             if sentinel["answers"] and sentinel["primary"]:
-                sentinel.update(self._prospect(endpoint))
+                sentinel.update(self._observe_readiness(endpoint))
         return {**seen, "primary": decision.primary, "settled": decision.settled, "why": decision.why}
 
-    def _prospect(self, endpoint):
-        """Return what a Sentinel would make of a failover: an empty `quorum` is a good one."""
+    def _observe_readiness(self, endpoint):
+        """Return a Sentinel's readiness for a failover: {quorum, tilt, knows}. `quorum` is an error message, or ""."""
         try:
             self.sentinel(endpoint, "CKQUORUM", redis_topology.monitor_name(self.deployment))
             quorum = ""
         except redis_server.RedisError as error:
             quorum = str(error)
-        info = self._again(endpoint, True, lambda client: client.info("sentinel"))
+        info = self._call_with_retry(endpoint, True, lambda client: client.info("sentinel"))
         return {"quorum": quorum, "tilt": bool(int(info["sentinel_tilt"])), "knows": self.replicas_known_to(endpoint)}

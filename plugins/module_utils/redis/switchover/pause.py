@@ -1,4 +1,4 @@
-"""What a switchover changes for a while: who is preferred, and whether a primary takes writes."""
+"""The temporary changes of a switchover: replica priorities and the write pause."""
 
 import time
 import typing
@@ -13,14 +13,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan
     can_pause,
 )
 
-# Milliseconds. The first pause is over before Sentinel misses an answer: its own messages wait behind a pause, too.
+# Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
 SHORT_PAUSE, LONG_PAUSE = 3000, 60000
-# Seconds.
+# Seconds: the catch-up timeout, the timeout for Sentinel's INFO refresh, and the polling interval.
 CATCH_UP, REFRESH, TICK = 1.0, 30, 0.02
 
 
 class TemporaryChanges:
-    """What was changed and has to be put back: the pause, and values, {endpoint: what they were}."""
+    """Makes temporary changes, and records the original values by endpoint in `changed` and `priorities`."""
 
     def __init__(self, servers, have: Have):
         self.servers, self.have, self.hosts = servers, have, servers.hosts
@@ -35,45 +35,50 @@ class TemporaryChanges:
         self.servers.command(step["endpoint"], "CONFIG", "SET", "replica-priority", step["to"])
 
     def lower(self, step):
-        # a promotion may have written the raised one into the file
+        # A promotion may have written the raised priority to redis.conf.
         self.servers.together(
             step["endpoint"], ["CONFIG", "SET", "replica-priority", step["to"]], ["CONFIG", "REWRITE"]
         )
         self.priorities.pop(step["endpoint"], None)
 
     def restore(self, step):
-        """Take back what an interrupted run left, its pause as well."""
+        """Restore a setting that an interrupted run has left behind, and end its pause."""
         endpoint, setting = step["endpoint"], step["setting"]
-        self.servers.together(endpoint, *sets({setting: step["to"]}), ["CONFIG", "REWRITE"], *self.unpausing(endpoint))
+        self.servers.together(
+            endpoint, *sets({setting: step["to"]}), ["CONFIG", "REWRITE"], *self.build_unpause_commands(endpoint)
+        )
         self.have["nodes"][endpoint]["settings"][setting] = step["to"]
 
-    def unpausing(self, endpoint):
+    def build_unpause_commands(self, endpoint):
         return [["CLIENT", "UNPAUSE"]] if can_pause(self.have["nodes"][endpoint]["version"]) else []
 
-    def put_settings_back(self, endpoint):
+    def restore_settings(self, endpoint):
         self.servers.together(endpoint, *sets(self.changed[endpoint]), ["CONFIG", "REWRITE"])
         self.changed.pop(endpoint)
 
     def change(self, endpoint, settings):
-        """Change settings for now, and remember what they were."""
-        was = {name: self.have["nodes"][endpoint]["settings"][name] for name in settings}
-        now = {name: value for name, value in settings.items() if value != was[name]}
-        if now:
-            self.changed[endpoint] = {**{name: was[name] % MARK for name in now}, **self.changed.get(endpoint, {})}
-            self.servers.together(endpoint, *sets(now))
+        """Change settings temporarily and record their original values."""
+        original = {name: self.have["nodes"][endpoint]["settings"][name] for name in settings}
+        changes = {name: value for name, value in settings.items() if value != original[name]}
+        if changes:
+            self.changed[endpoint] = {
+                **{name: original[name] % MARK for name in changes},
+                **self.changed.get(endpoint, {}),
+            }
+            self.servers.together(endpoint, *sets(changes))
 
-    def require_replicas(self, endpoint, least):
-        """Let a server take writes only with so many replicas; a lag of 0 would switch the rule off."""
-        has = self.have["nodes"][endpoint]["settings"]
-        more = max(least, has[REPLICAS] % MARK)
-        self.change(endpoint, {REPLICAS: more, LAG: has[LAG] or 10})
+    def require_replicas(self, endpoint, minimum):
+        """Make a server reject writes unless it has `minimum` replicas. A maximum lag of 0 would disable the check."""
+        settings = self.have["nodes"][endpoint]["settings"]
+        required = max(minimum, settings[REPLICAS] % MARK)
+        self.change(endpoint, {REPLICAS: required, LAG: settings[LAG] or 10})
 
     def stop_pings(self, endpoint):
-        """Keep a primary from sending pings: one more than the new primary has would cost a full copy of the data."""
+        """Disable replication pings. A ping that the new primary misses would force a full synchronization."""
         self.change(endpoint, {PING: MARK + self.have["nodes"][endpoint]["settings"][PING] % MARK})
 
     def wait_priorities(self, step):
-        """Sentinel reads the priorities every 10 s."""
+        """Wait until the Sentinel sees the new priorities, which it refreshes every 10 s."""
         until = time.monotonic() + REFRESH
         while True:
             known = self.servers.replicas_known_to(step["by"])
@@ -82,33 +87,34 @@ class TemporaryChanges:
             if time.monotonic() > until:
                 name = self.servers.sentinels[step["by"]]
                 raise Failed(
-                    f"[SWITCHOVER_PRIORITY_TIMEOUT] the Sentinel of {name} does not see the priorities after "
-                    f"{REFRESH} s"
+                    f"[SWITCHOVER_PRIORITY_TIMEOUT] the Sentinel on {name} has not seen the new replica priorities "
+                    f"after {REFRESH} s"
                 )
             time.sleep(0.1)
 
-    # -- no writes
+    # -- Pausing writes
 
-    def _await_moment(self, moment):
-        """Wait, before anything stops, until the Sentinel looks at the new primary just after it promotes it.
+    def _align_with_sentinel_poll(self, moment):
+        """Delay the pause so that Sentinel's next INFO poll comes just after the promotion, which shortens the pause.
 
-        It looks every 10 s and, during a failover, a second after the last time; it promotes after 0.2 s.
+        Sentinel polls every 10 s, or 1 s after the previous poll during a failover. It promotes the replica after 0.2
+        s.
         """
         until = time.monotonic() + REFRESH
         while moment and time.monotonic() < until:
-            wait_priorities = self.servers.replicas_known_to(moment["by"]).get(moment["for"])
-            if not wait_priorities or 600 <= wait_priorities["age"] <= 680:
+            replica = self.servers.replicas_known_to(moment["by"]).get(moment["for"])
+            if not replica or 600 <= replica["age"] <= 680:
                 return
             time.sleep(TICK)
 
     def pause(self, step):
-        self._await_moment(step["moment"])
+        self._align_with_sentinel_poll(step["moment"])
         self.stop_pings(step["endpoint"])
         self.began, self.paused = time.monotonic(), True
         self.servers.command(step["endpoint"], "CLIENT", "PAUSE", SHORT_PAUSE, "WRITE")
 
     def close(self, step):
-        self._await_moment(step["moment"])
+        self._align_with_sentinel_poll(step["moment"])
         self.stop_pings(step["endpoint"])
         self.began = time.monotonic()
         self.require_replicas(
@@ -118,7 +124,7 @@ class TemporaryChanges:
     def catch_up(self, step):
         self._wait_caught_up(step["among"])
         if self.paused:
-            # a pause may have run out while this machine stood still: longer, and then look again
+            # The short pause may have expired if this host stalled. Extend it, then check the offsets again.
             self.servers.command(self.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")
             self.require_replicas(self.old, 1)
         self._wait_caught_up(step["among"])

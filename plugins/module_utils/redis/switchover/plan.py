@@ -1,4 +1,4 @@
-"""What a planned switchover does, in which order, and when it is refused: pure, so each decision is a test case."""
+"""Plan a switchover, or refuse it if it is unsafe. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_default
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -7,37 +7,36 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
 
-# While a switchover is under way a value is raised by this, so that whoever comes later can take it back: it then holds
-# what it was. A replica of such a priority is chosen last, and a server that asks for so many replicas takes no writes.
-# One that sends a ping each so many seconds sends none.
+# A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
+# makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
 MARK = 1000000
 REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period"
 
 
 class NotYet(Refused):
-    """What the Sentinels do not see yet: after a restart they take some seconds to connect again."""
+    """No Sentinel is ready for a failover. This is temporary after a restart, until the Sentinels have reconnected."""
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Empty means that the request is fulfilled and that no earlier run left anything."""
+    """Return the steps in order, or [] if the target is already the primary and no earlier run needs cleanup."""
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
     hosts = redis_topology.names(deployment)
     if target is not None and target not in hosts:
         raise Refused(
-            f"[SWITCHOVER_UNKNOWN_TARGET] {target} is no instance of {deployment['name']}; these are: "
+            f"[SWITCHOVER_UNKNOWN_TARGET] {target} is not an instance of {deployment['name']}; choose one of: "
             f"{', '.join(hosts.values())}"
         )
     if primary is None or primary not in hosts or not have["settled"]:
         why = with_default("[REDIS_PRIMARY_UNKNOWN]", have["why"])
-        raise Refused(why if have["settled"] else f"{why}; run again when it is over")
-    steps = _leftovers(have, primary)
-    # one that was left paused is no longer in line
-    strayed = {step["endpoint"] for step in steps if step["do"] in ("follow", "restore")} - {primary}
-    if strayed:
+        raise Refused(why if have["settled"] else f"{why}; rerun once this is resolved")
+    steps = _plan_cleanup(have, primary)
+    # An instance that was left paused or detached must resynchronize first.
+    recovering = {step["endpoint"] for step in steps if step["do"] in ("follow", "restore")} - {primary}
+    if recovering:
         steps.append({"do": "wait_in_sync"})
     if target == primary:
         return steps
-    others = {endpoint: state for endpoint, state in have["nodes"].items() if endpoint not in strayed}
+    others = {endpoint: state for endpoint, state in have["nodes"].items() if endpoint not in recovering}
     problems = redis_topology.out_of_sync(deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary)
     if problems:
         raise Refused("; ".join(problems))
@@ -47,19 +46,19 @@ def plan(want: Want, have: Have) -> list[Step]:
     candidates = [endpoint for endpoint in hosts if priorities.get(endpoint)]
     if target and target not in candidates:
         raise Refused(
-            f"[SWITCHOVER_TARGET_PRIORITY_ZERO] {hosts[target]} has replica-priority 0, which means that it is never "
-            "to be primary"
+            f"[SWITCHOVER_TARGET_PRIORITY_ZERO] {hosts[target]} has replica-priority 0, which excludes it from "
+            "promotion"
         )
     if not candidates:
         raise Refused(f"[SWITCHOVER_NO_CANDIDATE] {deployment['name']} has no replica that may become primary")
     if modes.of_deployment(deployment).has_sentinels:
-        return steps + _by_sentinel(deployment, target, have, primary, candidates, priorities)
+        return steps + _plan_with_sentinel(deployment, target, have, primary, candidates, priorities)
     best = target or min(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
-    return steps + _by_hand(deployment, best, have, primary)
+    return steps + _plan_without_sentinel(deployment, best, have, primary)
 
 
-def _leftovers(have: Have, primary: str) -> list[Step]:
-    """Return the steps that finish what an interrupted run began."""
+def _plan_cleanup(have: Have, primary: str) -> list[Step]:
+    """Return the steps that clean up after an interrupted switchover."""
     steps: list[Step] = []
     for endpoint, state in have["nodes"].items():
         if not state["answers"]:
@@ -75,19 +74,19 @@ def _leftovers(have: Have, primary: str) -> list[Step]:
 
 
 def _rank(state):
-    """The order in which Sentinel would choose."""
+    """Return a sort key that orders replicas as Sentinel does."""
     return state["priority"] % MARK, -state["offset"], state["run_id"]
 
 
-def _by_sentinel(deployment: Deployment, target, have: Have, primary: str, candidates, priorities) -> list[Step]:
-    by = _coordinator(deployment, have, [target] if target else candidates)
-    # Sentinel takes the lowest priority, and the offset decides only between equal ones
+def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str, candidates, priorities) -> list[Step]:
+    coordinator = _select_coordinator(deployment, have, [target] if target else candidates)
+    # Sentinel selects the lowest priority value. The offset only breaks ties.
     rivals = [
         endpoint
         for endpoint in candidates
         if target and endpoint != target and priorities[endpoint] <= priorities[target]
     ]
-    last = [
+    lower_ranked = [
         endpoint
         for endpoint in candidates
         if target and endpoint != target and priorities[endpoint] > priorities[target]
@@ -97,12 +96,12 @@ def _by_sentinel(deployment: Deployment, target, have: Have, primary: str, candi
     ]
     if rivals:
         seen = {endpoint: priorities[endpoint] + MARK for endpoint in rivals}
-        seen.update({endpoint: priorities[endpoint] for endpoint in [target, *last]})
-        steps.append({"do": "wait_priorities", "by": by, "priorities": seen})
-    among = [target] if target else sorted(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
-    steps += _stop(have, primary, candidates, {"by": by, "for": among[0]})
+        seen.update({endpoint: priorities[endpoint] for endpoint in [target, *lower_ranked]})
+        steps.append({"do": "wait_priorities", "by": coordinator, "priorities": seen})
+    eligible = [target] if target else sorted(candidates, key=lambda endpoint: _rank(have["nodes"][endpoint]))
+    steps += _stop(have, primary, candidates, {"by": coordinator, "for": eligible[0]})
     steps += [
-        {"do": "fail over", "by": by, "among": among},
+        {"do": "fail over", "by": coordinator, "among": eligible},
         {"do": "follow", "endpoint": primary, "of": target},
         {"do": "resume", "endpoint": primary},
     ]
@@ -110,13 +109,13 @@ def _by_sentinel(deployment: Deployment, target, have: Have, primary: str, candi
     return [*steps, {"do": "wait_in_sync"}]
 
 
-def _by_hand(deployment: Deployment, target, have: Have, primary: str) -> list[Step]:
+def _plan_without_sentinel(deployment: Deployment, target, have: Have, primary: str) -> list[Step]:
     names = [endpoint for endpoint in redis_topology.names(deployment) if endpoint not in (primary, target)]
     others: list[Step] = [{"do": "follow", "endpoint": endpoint, "of": target} for endpoint in names]
     return [
         *_stop(have, primary, [target]),
         {"do": "promote", "endpoint": target},
-        # the old primary first: until then there are two, of which neither takes writes
+        # Demote the old primary first. Until then there are two primaries, and neither accepts writes.
         {"do": "follow", "endpoint": primary, "of": target},
         *others,
         {"do": "resume", "endpoint": primary},
@@ -136,54 +135,56 @@ def _stop(have: Have, primary: str, candidates, moment=None) -> list[Step]:
 
 
 def can_pause(version):
-    """Before 6.2 a pause holds every command, and then lets a write that waited through."""
+    """Whether CLIENT PAUSE WRITE is available. Before Redis 6.2, a pause blocks all commands and only delays writes."""
     return [int(part) for part in version.split(".")[:2]] >= [6, 2]
 
 
-def _coordinator(deployment: Deployment, have: Have, needed):
-    """Return the Sentinel to ask for the failover: it has its quorum, and would take one of these replicas.
+def _select_coordinator(deployment: Deployment, have: Have, needed):
+    """Return the endpoint of a Sentinel that has a quorum and can promote the `needed` replicas, or raise.
 
-    The last of them that can: the one that leads is the last to name the new primary to clients, which ask the first.
+    Prefer the last one in the inventory: clients query the first, and the failover leader is the last to report the new
+    primary.
     """
     hosts, problems = redis_topology.names(deployment), []
     for sentinel in reversed(deployment["sentinels"]):
         endpoint = redis_topology.endpoint_of(sentinel)
-        state, name = have["sentinels"][endpoint], f"the Sentinel of {sentinel['host']}"
-        unseen = [hosts[each] for each in needed if not _good(state.get("knows", {}).get(each))]
+        state, name = have["sentinels"][endpoint], f"the Sentinel on {sentinel['host']}"
+        unseen = [hosts[each] for each in needed if not _is_healthy(state.get("knows", {}).get(each))]
         if not state["answers"]:
-            problems.append(f"[SENTINEL_UNREACHABLE] {name} does not answer ({state['why']})")
+            problems.append(f"[SENTINEL_UNREACHABLE] {name} is unreachable ({state['why']})")
         elif state["primary"] != have["primary"]:
-            problems.append(f"[SENTINEL_MONITOR_MISSING] {name} does not watch {deployment['name']}")
+            problems.append(f"[SENTINEL_MONITOR_MISSING] {name} does not monitor {deployment['name']}")
         elif state["quorum"]:
-            problems.append(f"[SENTINEL_NO_QUORUM] {name} says: {state['quorum']}")
+            problems.append(f"[SENTINEL_NO_QUORUM] {name} reports: {state['quorum']}")
         elif state["tilt"]:
             problems.append(
-                f"[SENTINEL_TILT_MODE] {name} is in TILT mode, since its clock or its machine stood still, and acts "
-                "again in 30 s"
+                f"[SENTINEL_TILT_MODE] {name} is in TILT mode after a clock change or a stall, and resumes within 30 s"
             )
-        elif strangers := [each for each, seen in state["knows"].items() if each not in hosts and _good(seen)]:
+        elif unknown := [each for each, seen in state["knows"].items() if each not in hosts and _is_healthy(seen)]:
             problems.append(
-                f"[SENTINEL_UNKNOWN_REPLICA] {name} could choose {', '.join(strangers)}, a replica that the inventory "
-                "lacks: stop its server and make the Sentinels forget it, or add its host"
+                f"[SENTINEL_UNKNOWN_REPLICA] {name} could promote {', '.join(unknown)}, which is not in the "
+                "inventory; stop that replica and run SENTINEL RESET, or add it to the inventory"
             )
         elif unseen:
-            problems.append(f"[SENTINEL_REPLICA_UNREACHABLE] {name} does not see {', '.join(unseen)} as a good replica")
+            problems.append(
+                f"[SENTINEL_REPLICA_UNREACHABLE] {name} does not list {', '.join(unseen)} as a healthy replica"
+            )
         else:
             return endpoint
-    raise NotYet("[SWITCHOVER_NO_USABLE_SENTINEL] no Sentinel can take the switchover: " + "; ".join(problems))
+    raise NotYet("[SWITCHOVER_NO_USABLE_SENTINEL] no Sentinel can perform the switchover: " + "; ".join(problems))
 
 
-def _good(seen):
+def _is_healthy(seen):
     return bool(seen) and not {"s_down", "o_down", "disconnected"} & set(seen["flags"])
 
 
 def describe(step: Step, hosts, took=None) -> str:
-    """Return a step as a sentence."""
+    """Return the message for a step. `hosts` is {endpoint: inventory host}; `took` is the write pause in seconds."""
     host, among = hosts.get(step.get("endpoint")), [hosts[each] for each in step.get("among", [])]
     if step["do"] == "prefer":
         return (
-            f"[SWITCHOVER_DEPRIORITIZE_REPLICA] set replica-priority of {host} to {step['to']} for now, so that the "
-            f"Sentinels choose {hosts[step['for']]}"
+            f"[SWITCHOVER_DEPRIORITIZE_REPLICA] temporarily set replica-priority of {host} to {step['to']}, so that "
+            f"the Sentinels choose {hosts[step['for']]}"
         )
     if step["do"] == "lower":
         return f"[SWITCHOVER_RESTORE_PRIORITY] set replica-priority of {host} back to {step['to']}"
@@ -197,15 +198,15 @@ def describe(step: Step, hosts, took=None) -> str:
     if step["do"] == "follow":
         return f"[SWITCHOVER_ATTACH_REPLICA] make {host} a replica of {hosts.get(step['of'], 'the new primary')}"
     if step["do"] == "resume":
-        return "[SWITCHOVER_RESUME_WRITES] let writes go on" + (f" after {took:.1f} s" if took is not None else "")
+        return "[SWITCHOVER_RESUME_WRITES] resume writes" + (f" after {took:.1f} s" if took is not None else "")
     return {
-        "wait_priorities": "[SWITCHOVER_WAIT_FOR_PRIORITIES] wait until the Sentinels know these priorities",
-        "pause": f"[SWITCHOVER_PAUSE_WRITES] pause writes at {host}",
-        "close": f"[SWITCHOVER_REJECT_WRITES] refuse writes at {host}",
+        "wait_priorities": "[SWITCHOVER_WAIT_FOR_PRIORITIES] wait until the Sentinels see the new priorities",
+        "pause": f"[SWITCHOVER_PAUSE_WRITES] pause writes on {host}",
+        "close": f"[SWITCHOVER_REJECT_WRITES] block writes on {host}",
         "catch up": (
-            f"[SWITCHOVER_WAIT_FOR_OFFSET] wait until {', '.join(among)} {'have' if len(among) > 1 else 'has'} every "
-            "write"
+            f"[SWITCHOVER_WAIT_FOR_OFFSET] wait until {', '.join(among)} {'have' if len(among) > 1 else 'has'} caught "
+            "up"
         ),
-        "promote": f"[SWITCHOVER_PROMOTE_REPLICA] make {host} primary",
-        "wait_in_sync": "[SWITCHOVER_WAIT_FOR_SYNC] wait until every instance is in line",
+        "promote": f"[SWITCHOVER_PROMOTE_REPLICA] promote {host}",
+        "wait_in_sync": "[SWITCHOVER_WAIT_FOR_SYNC] wait until all replicas are in sync",
     }[step["do"]]
