@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Ask repositories whether they hold what is wanted, before a machine gets to know them."""
+"""Check that apt repositories provide the required packages, before the repositories are added to a host."""
 
 import os
 import re
@@ -13,42 +13,42 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 
 DOCUMENTATION = r"""
 module: apt_candidates
-short_description: Ask repositories whether they hold what is wanted, before a machine gets to know them
+short_description: Check that apt repositories provide the required packages before adding them
 description:
-  - Reads their lists into a folder of its own, with their keys, and looks for packages there. The machine stays as it
-    is.
-  - Packages that none of the sources has are looked for in the machine's own lists, too.
-  - Fails with what the repository offers instead, or with what is wrong with its key.
+  - Downloads the package lists into a temporary directory, verifies their signatures and searches them. The host is not
+    changed.
+  - Packages that none of the repositories provides are also looked up in the host's package lists.
+  - On failure, reports the available versions or the problem with the signing key.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   sources:
     description:
-      - The repositories, each with C(name), C(uri), C(suite), C(components), C(key_path), where its key will lie on the
-        host, and C(key_content) or C(key_url).
+      - The repositories. Each has C(name), C(uri), C(suite), C(components), C(key_path) for the signing key on the
+        host, and either C(key_content) or C(key_url).
     type: list
     elements: dict
     required: true
   packages:
-    description: What is wanted.
+    description: The required packages.
     type: list
     elements: dict
     required: true
     suboptions:
-      name: {description: The package., type: str, required: true}
-      version: {description: "How its version has to begin; any, where it is empty.", type: str, default: ''}
-      like: {description: How names begin that are told where there is no such package., type: str, required: true}
+      name: {description: Package name., type: str, required: true}
+      version: {description: Required version prefix. Empty accepts any version., type: str, default: ''}
+      like: {description: Prefix of the package names to suggest if the package is missing., type: str, required: true}
 """
 EXAMPLES = r"""
-- name: Look whether the repository has what is wanted
+- name: Check that the repository provides Citus
   cistern.core.apt_candidates:
     sources: "{{ repositories }}"
     packages: [{name: postgresql-15-citus-13.2, version: 13.2.1, like: postgresql-15-citus}]
 """
 RETURN = r"""
-install: {description: "The packages with their newest fitting versions.", type: list, returned: always}
-steps: {description: What is to be installed., type: list, returned: always}
-key_files: {description: "The keys, as files to be written.", type: list, returned: always}
+install: {description: "The newest matching version of each package, as C(name=version).", type: list, returned: always}
+steps: {description: A message for each package version that is not installed yet., type: list, returned: always}
+key_files: {description: The signing keys as entries for M(cistern.core.managed_files)., type: list, returned: always}
 """
 
 SPEC = {
@@ -64,29 +64,29 @@ SPEC = {
         },
     },
 }
-# What apt says of a repository whose key is another one.
+# apt errors that indicate a wrong signing key.
 UNSIGNED = re.compile("NO_PUBKEY|not signed|BADSIG|EXPKEYSIG|REVKEYSIG|no keyring|unsupported")
 KEY = {"owner": "root", "group": "root", "mode": "0644"}
 
 
 class Missing(Exception):
-    """What a repository lacks; says what it has."""
+    """A repository, key or package is unavailable."""
 
 
 def key_of(source):
-    """Return the text of a key."""
+    """Return a repository's signing key, downloading it if necessary."""
     if source.get("key_content"):
         return source["key_content"]
     try:
         return open_url(source["key_url"], timeout=30).read().decode("utf-8", "surrogateescape")
     except OSError as error:
         raise Missing(
-            f"[APT_KEY_UNAVAILABLE] the key {source['key_url']} of {source['uri']} cannot be fetched: {error}"
+            f"[APT_KEY_UNAVAILABLE] cannot download the key {source['key_url']} for {source['uri']}: {error}"
         ) from error
 
 
 def read_lists(folder, sources, keys):
-    """Let apt read the lists of the sources into a folder; returns the options that make it look there."""
+    """Download the package lists into a directory, and return the apt options that use it."""
     for name in ("parts", "lists/partial", "cache/archives/partial"):
         os.makedirs(f"{folder}/{name}")
     text = []
@@ -100,7 +100,7 @@ def read_lists(folder, sources, keys):
         )
     with open(f"{folder}/parts/wanted.sources", "w", encoding="utf-8") as file:
         file.write("\n".join(text))
-    # apt reads as a user of its own
+    # apt downloads as the user _apt.
     for path, _folders, names in os.walk(folder):
         os.chmod(path, 0o755)
         for name in names:
@@ -110,9 +110,9 @@ def read_lists(folder, sources, keys):
         *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={folder}/parts"],
         *["-o", f"Dir::State::lists={folder}/lists", "-o", f"Dir::Cache={folder}/cache"],
     ]
-    done = apt("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
-    if done.returncode:
-        raise Missing(complaint(done.stderr, sources))
+    process = apt("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
+    if process.returncode:
+        raise Missing(complaint(process.stderr, sources))
     return options
 
 
@@ -122,47 +122,51 @@ def apt(*words):
 
 
 def complaint(output, sources):
-    """Return what apt says, as a sentence that names the repository."""
+    """Convert the errors of apt-get update into a message that names the repository."""
     lines = [line[3:] for line in output.splitlines() if line.startswith(("E: ", "W: "))]
     for source in sources:
-        about = [line for line in lines if source["uri"].rstrip("/") in line]
-        if any(UNSIGNED.search(each) for each in about):
+        errors = [line for line in lines if source["uri"].rstrip("/") in line]
+        if any(UNSIGNED.search(each) for each in errors):
             key = source.get("key_url") or source["key"]
             return (
-                f"[APT_SIGNATURE_INVALID] the repository {source['uri']} is not signed by {key}: "
-                f"write the key that signs it ({about[0]})"
+                f"[APT_SIGNATURE_INVALID] the repository {source['uri']} is not signed by {key}; "
+                f"configure its signing key ({errors[0]})"
             )
-        if about:
+        if errors:
             return (
                 f"[APT_REPOSITORY_UNREADABLE] the repository {source['uri']}, suite {source['suite']}, "
-                f"cannot be read: {about[0]}"
+                f"cannot be read: {errors[0]}"
             )
     return "; ".join(lines) or output.strip()
 
 
 def versions(options, name):
-    """Return the versions of a package, the newest first."""
+    """Return the available versions of a package, newest first."""
     shown = apt("apt-cache", *options, "madison", name).stdout
     return list(dict.fromkeys(line.split("|")[1].strip() for line in shown.splitlines()))
 
 
 def chosen(options, package, sources):
-    """Return a package with the version that apt is to install."""
+    """Return "name=version" for the newest matching version. Raises Missing with the alternatives."""
     name, prefix = package["name"], package["version"]
     found = versions(options, name) or versions([], name)
-    fits = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
-    if fits:
-        return f"{name}={fits[0]}"
-    where = " and ".join(f"{source['uri']} ({source['suite']})" for source in sources)
+    matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
+    if matching:
+        return f"{name}={matching[0]}"
+    repositories = " and ".join(f"{source['uri']} ({source['suite']})" for source in sources)
     if found:
-        raise Missing(f"[APT_VERSION_UNAVAILABLE] {where} has no {name} of version {prefix}; it has {', '.join(found)}")
+        raise Missing(
+            f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; available: {', '.join(found)}"
+        )
     known = apt("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['like'])}[\d.-]*", each))
-    raise Missing(f"[APT_PACKAGE_UNAVAILABLE] {where} has no {name}; it has {', '.join(names) or 'nothing like it'}")
+    raise Missing(
+        f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; similar packages: {', '.join(names) or 'none'}"
+    )
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     sources = module.params["sources"]
     folder = tempfile.mkdtemp(prefix="cistern-apt-")
@@ -175,8 +179,8 @@ def main():
     finally:
         shutil.rmtree(folder)
     files = [{"path": source["key_path"], "content": keys[source["name"]], **KEY} for source in sources]
-    has = apt("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
-    steps = [f"[APT_INSTALL] install {each.replace('=', ' ')}" for each in install if each not in has]
+    installed = apt("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
+    steps = [f"[APT_INSTALL] install {each.replace('=', ' ')}" for each in install if each not in installed]
     module.exit_json(changed=False, install=install, key_files=files, steps=steps)
 
 

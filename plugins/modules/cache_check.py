@@ -1,18 +1,18 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action cache_check, which runs on the controller and has no module."""
+"""Documentation for the cache_check action plugin, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: cache_check
-short_description: Validate what the inventory declares of caches
+short_description: Validate the cache variables
 description:
   - Runs on the controller, before a host is contacted. All errors are reported at once.
-  - Looks at all hosts of the group C(redis), also where a run is limited to some of them.
-  - A family that is filled from a file needs that file on the controller.
+  - Validates all hosts in the group C(redis), even with C(--limit).
+  - The source file of a family that is warmed from a file must exist on the controller.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   hash_tags:
-    description: Whether to warn of events that drop keys of several slots of a cluster.
+    description: Whether to warn about events that delete keys in several Redis Cluster slots.
     type: bool
     default: false
 """
@@ -26,8 +26,8 @@ EXAMPLES = r"""
 RETURN = r"""
 policies: {description: The policy of each deployment that has one., type: dict, returned: success}
 instances:
-  description: "By host its C(deployment), C(name), C(addresses) and C(port), and C(at), where the others reach it."
+  description: "For each host, C(deployment), C(name), C(addresses), C(port), and in C(at) the endpoint for its peers."
   type: dict
   returned: success
-databases: {description: By host the database that its queries go to., type: dict, returned: success}
+databases: {description: "For each host, the source database for cache warming.", type: dict, returned: success}
 """

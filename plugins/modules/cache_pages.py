@@ -1,24 +1,24 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action cache_pages, which runs on the controller and has no module."""
+"""Documentation for the cache_pages action plugin, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: cache_pages
-short_description: Put the report of a cache together, print it and write its pages
+short_description: Print the cache report and write it as JSON and HTML
 description:
-  - Runs on the controller. Makes one report of what M(cistern.core.cache_report) has told of each host.
-  - Writes C(<deployment>.json) and C(<deployment>.html). A check run writes no file.
+  - Runs on the controller. Combines the results of M(cistern.core.cache_report) from all hosts into one report.
+  - Writes C(<deployment>.json) and C(<deployment>.html), except in check mode.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  policies: {description: The policies of M(cistern.core.cache_check)., type: dict, required: true}
-  instances: {description: The instances of M(cistern.core.cache_check)., type: dict, required: true}
+  policies: {description: The policies returned by M(cistern.core.cache_check)., type: dict, required: true}
+  instances: {description: The instances returned by M(cistern.core.cache_check)., type: dict, required: true}
   deployment:
-    description: The deployment that is meant. It may be empty where one alone has families.
+    description: The deployment to report on. May be empty if only one deployment has key families.
     type: str
     required: true
-  told: {description: By host what M(cistern.core.cache_report) has returned., type: dict, required: true}
-  template: {description: The template of the page., type: str, required: true}
-  dir: {description: The folder of the pages on the controller., type: path, required: true}
+  told: {description: The result of M(cistern.core.cache_report) for each host., type: dict, required: true}
+  template: {description: The HTML template., type: str, required: true}
+  dir: {description: Output directory on the controller., type: path, required: true}
 """
 EXAMPLES = r"""
 - name: Write the report

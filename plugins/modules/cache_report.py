@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Tell what is in a cache, and how its servers do."""
+"""Collect key and server statistics for the cache report."""
 
 import os
 import time
@@ -17,11 +17,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.election import
 
 DOCUMENTATION = r"""
 module: cache_report
-short_description: Tell what is in a cache, and how its servers do
+short_description: Collect key and server statistics for the cache report
 description:
-  - Runs on every host of a deployment. Each instance tells of itself; one of them is walked with C(SCAN), a replica
-    where there is one, and in a cluster one of each shard. Nothing is written, and no value is read.
-  - Used through the action of the same name, which knows the deployment.
+  - Runs on every host of a deployment and returns server statistics. One instance per shard, preferably a replica, is
+    scanned with C(SCAN). No keys are written and no values are read.
+  - The action plugin of the same name selects the deployment and calls this module.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -30,18 +30,18 @@ options:
   policy: {description: The key families of the deployment., type: dict, required: true}
   host: {description: Inventory host of this instance., type: str, required: true}
   nodes:
-    description: All instances of the deployment, each with C(host) and with C(address) and C(port) for the others.
+    description: All instances of the deployment, each with C(host), and the C(address) and C(port) that its peers use.
     type: list
     elements: dict
     required: true
   rate:
-    description: Keys a second that the walk takes at most; a primary is walked at a quarter of it.
+    description: Maximum keys scanned per second. A primary is scanned at a quarter of this rate.
     type: int
     default: 20000
-  seconds: {description: How long lookups and evictions are watched at least., type: int, default: 5}
+  seconds: {description: Minimum number of seconds over which lookups and evictions are sampled., type: int, default: 5}
 """
 EXAMPLES = r"""
-- name: Report what is in the cache
+- name: Collect cache statistics
   cistern.core.cache_report:
     deployment: ''
     policies: "{{ __cache_check.policies }}"
@@ -49,13 +49,13 @@ EXAMPLES = r"""
     password: "{{ redis_password }}"
 """
 RETURN = r"""
-role: {description: "primary or replica; empty where the server does not answer.", type: str, returned: always}
-walked: {description: Whether this instance was walked., type: bool, returned: always}
-why: {description: Why it was or was not., type: str, returned: always}
-facts: {description: What the server says of itself., type: dict, returned: always}
-found: {description: How the walk went and what it found in each database., type: dict, returned: where it was walked}
+role: {description: "V(primary), V(replica), or empty if the server does not respond.", type: str, returned: always}
+walked: {description: Whether this instance was scanned., type: bool, returned: always}
+why: {description: The reason why the instance was or was not scanned., type: str, returned: always}
+facts: {description: "Server statistics from INFO, SLOWLOG and LATENCY.", type: dict, returned: always}
+found: {description: Statistics of the scan and of the keys in each database., type: dict, returned: if scanned}
 shard:
-  description: The C(primary), the C(members) and the C(slots) of its shard.
+  description: The C(primary), C(members) and C(slots) of the instance's shard.
   type: dict
   returned: in a cluster
 """
@@ -70,7 +70,7 @@ SPEC = {
     "rate": {"type": "int", "default": 20000},
     "seconds": {"type": "int", "default": 5},
 }
-# A primary answers the application: it is walked more slowly.
+# Divisor for the scan rate on a primary, which also serves the application.
 PRIMARY = 4
 
 
@@ -81,9 +81,9 @@ def run(module):
         return connection.connect(options["addresses"], options["port"], options["password"], db=number)
 
     client = connect(0)
-    begun = time.monotonic()
+    started = time.monotonic()
     before = facts.read(client)
-    # before the walk, whose own pages are no news
+    # Read it first, to exclude the scan's own commands.
     slow_log = facts.slow_log(client)
     shard = observe_shard(client)
     nodes = with_its_keys(options["nodes"], shard)
@@ -91,32 +91,32 @@ def run(module):
     found = {"shard": shard._asdict()} if shard else {}
     if election.mine:
         os.nice(10)
-        part = PRIMARY if election.role == "primary" else 1
-        found["found"] = survey(connect, options["policy"], options["rate"] / part)
-    time.sleep(max(0, begun + options["seconds"] - time.monotonic()))
-    found_facts = facts.facts(before, facts.read(client))
-    found_facts["slow_log"] = slow_log
-    found_facts["latency"] = facts.latency(client)
-    found_facts["snapshots"] = facts.setting(client, "save")
+        divisor = PRIMARY if election.role == "primary" else 1
+        found["found"] = survey(connect, options["policy"], options["rate"] / divisor)
+    time.sleep(max(0, started + options["seconds"] - time.monotonic()))
+    statistics = facts.facts(before, facts.read(client))
+    statistics["slow_log"] = slow_log
+    statistics["latency"] = facts.latency(client)
+    statistics["snapshots"] = facts.setting(client, "save")
     module.exit_json(
-        changed=False, role=election.role, walked=election.mine, why=election.why, facts=found_facts, **found
+        changed=False, role=election.role, walked=election.mine, why=election.why, facts=statistics, **found
     )
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     if connection.redis is None:
         module.exit_json(changed=False, role="", walked=False, why=connection.MISSING, facts={})
     try:
         run(module)
     except (connection.redis.RedisError, OSError) as error:
-        # the others go on, and the report tells of it
+        # Do not fail: the report lists unavailable servers.
         module.exit_json(
             changed=False,
             role="",
             walked=False,
-            why=f"[CACHE_SERVER_UNAVAILABLE] the server does not answer: {error}",
+            why=f"[CACHE_SERVER_UNAVAILABLE] the server does not respond: {error}",
             facts={},
         )
 

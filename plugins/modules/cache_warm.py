@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Fill key families of a cache from a database or from files."""
+"""Warm the key families of a cache from a database or from files."""
 
 import os
 import time
@@ -16,49 +16,49 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import resp
 
 DOCUMENTATION = r"""
 module: cache_warm
-short_description: Fill key families of a cache from a database or from files
+short_description: Warm the key families of a cache from a database or from files
 description:
-  - Runs on the host of an instance. Where that is a replica, nothing is done. A primary of a cluster gets the keys of
-    its slots, so that those of a source are written once.
-  - Starts the filling as a process of its own and follows it. One that is under way is waited for first. The process
-    goes on where a run is broken off, and what was interrupted is gone on with by the next run.
-  - In check mode it tells what it would read and how much of it is missing in the cache.
-  - Used through the action of the same name, which runs it again every O(poll) seconds and prints how far it is.
+  - Runs on the host of an instance, and does nothing on replicas. In Redis Cluster, each primary receives the keys of
+    its slots.
+  - Waits for any running job, then starts a background job and polls it. The job continues if Ansible is interrupted.
+    The next run resumes an interrupted job.
+  - In check mode, reports the rows that would be read and how many sampled keys are missing from the cache.
+  - The action plugin of the same name calls this module every O(poll) seconds and prints the progress.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   deployment: {description: Name of the deployment., type: str, required: true}
   name: {description: Name of the instance on its machine., type: str, required: true}
-  host: {description: Where the server is reached from its own host., type: str, required: true}
-  port: {description: Its port., type: int, required: true}
-  password: {description: Its password., type: str, required: true}
-  families: {description: The key families that are filled., type: dict, required: true}
-  files: {description: Paths on the controller by family; for the action., type: dict, default: {}}
-  samples: {description: "By family the C(rows) of its file and first C(keys); in check mode.", type: dict, default: {}}
+  host: {description: Address of the Redis server from its own host., type: str, required: true}
+  port: {description: Port of the Redis server., type: int, required: true}
+  password: {description: Redis password., type: str, required: true}
+  families: {description: The key families to warm., type: dict, required: true}
+  files: {description: "For each family, the path of its source file on the controller.", type: dict, default: {}}
+  samples: {description: "For check mode, the C(rows) count and first C(keys) of each file.", type: dict, default: {}}
   database:
-    description: Where queries go.
+    description: The source database for SQL queries.
     type: dict
     default: {}
     suboptions:
-      host: {description: Its host., type: str}
-      port: {description: Its port., type: int, default: 5432}
-      name: {description: The database., type: str}
-      user: {description: The role., type: str}
-      password: {description: Its password., type: str}
-      sslmode: {description: As libpq has it., type: str, default: require}
-      ca: {description: Text of the certificate of the CA., type: str, default: ''}
-      seconds: {description: How long a statement may take., type: int, default: 300}
-  rate: {description: "Keys a second; 0 is without a limit.", type: int, default: 20000}
-  memory: {description: Share of maxmemory at which it stops., type: float, default: 0.9}
-  state_dir: {description: Where it keeps how far it is., type: path, default: /var/lib/cistern/cache-warm}
-  data_dir: {description: Where the files of families are., type: path, default: /var/lib/cistern/cache-warm-data}
-  stop: {description: End the filling that a run before this has started., type: bool, default: false}
-  seconds: {description: "How long the filling may take, followed or not.", type: int, default: 3600}
-  poll: {description: After how many seconds a run returns to tell how far it is., type: int, default: 3}
-  follow: {description: The filling that this run follows., type: str, default: ''}
+      host: {description: Database host., type: str}
+      port: {description: Database port., type: int, default: 5432}
+      name: {description: Database name., type: str}
+      user: {description: Database user., type: str}
+      password: {description: Database password., type: str}
+      sslmode: {description: The libpq C(sslmode)., type: str, default: require}
+      ca: {description: The CA certificate in PEM format., type: str, default: ''}
+      seconds: {description: Statement timeout in seconds., type: int, default: 300}
+  rate: {description: Maximum keys written per second. 0 is unlimited., type: int, default: 20000}
+  memory: {description: Fraction of maxmemory at which warming stops., type: float, default: 0.9}
+  state_dir: {description: Directory for locks and checkpoints., type: path, default: /var/lib/cistern/cache-warm}
+  data_dir: {description: Directory of the source files., type: path, default: /var/lib/cistern/cache-warm-data}
+  stop: {description: Whether to stop a job that an earlier run started., type: bool, default: false}
+  seconds: {description: "Timeout of the job in seconds, even if it is not polled.", type: int, default: 3600}
+  poll: {description: Seconds after which the module returns to report progress., type: int, default: 3}
+  follow: {description: ID of the running job to poll., type: str, default: ''}
 """
 EXAMPLES = r"""
-- name: Fill user profiles
+- name: Warm the user profiles
   cistern.core.cache_warm:
     deployment: cache
     name: redis
@@ -75,14 +75,14 @@ EXAMPLES = r"""
     database: {host: db1, name: chat, user: cache_reader, password: "{{ cache_warm_password }}"}
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, a line a family.", type: list, returned: always}
-reports: {description: "What was read, written, kept and failed, and why it ended.", type: list, returned: always}
+steps: {description: "The result for each family, or the plan in check mode.", type: list, returned: always}
+reports: {description: "Row counts, final state and its reason for each family.", type: list, returned: always}
 primary: {description: Whether the instance is a primary., type: bool, returned: on success}
-slots: {description: "As a primary, the slots whose keys it has.", type: list, elements: str, returned: on success}
+slots: {description: The slot ranges that the primary owns., type: list, elements: str, returned: on success}
 moving:
-  description: How far the filling is, with C(message) and C(follow); the next run follows it.
+  description: A progress C(message), and in C(follow) the options for the next call.
   type: dict
-  returned: while it goes on
+  returned: while the job is running
 """
 
 SPEC = {
@@ -128,8 +128,8 @@ def job_of(params):
     return {**{key: params[key] for key in KEYS}, "families": families, "database": dict(params["database"] or {})}
 
 
-def with_ca(job, folder):
-    """Put the certificate of the database's CA where libpq can read it."""
+def write_ca_file(job, folder):
+    """Write the database's CA certificate to a file for libpq, and return the updated job."""
     text = job["database"].pop("ca", "")
     if text:
         job["database"]["sslrootcert"] = os.path.join(folder, "database-ca.crt")
@@ -138,53 +138,53 @@ def with_ca(job, folder):
 
 
 def check(module, job):
-    """Say what a run would fill; nothing is written but into the folder of this run of the module."""
-    # asked for where it is needed alone: Ansible warns of a folder that it makes
+    """Exit with the check mode result. Writes only to the module's temporary directory."""
+    # Access tmpdir only if needed, because Ansible warns when it creates the directory.
     folder = module.tmpdir if job["database"].get("ca") else ""
-    found = warm_job.look(with_ca(job, folder), module.params["samples"])
+    found = warm_job.look(write_ca_file(job, folder), module.params["samples"])
     broken = [with_context(each["family"], each["why"]) for each in found or [] if each["why"]]
     steps = planned(job, found or [], module.params["files"])
-    result = {"steps": steps, "reports": found or [], "notes": [] if found is not None else [replica(job)]}
+    result = {"steps": steps, "reports": found or [], "notes": [] if found is not None else [describe_skipped_replica(job)]}
     if broken:
-        module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was filled. {'; '.join(broken)}.", **result)
+        module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was warmed. {'; '.join(broken)}.", **result)
     changed = any(each["missing"] or replaced(job, each) for each in found or [])
     with warm_job.connect(job) as connection:
         slots = Slots(connection).texts() if found is not None else []
     module.exit_json(changed=changed, primary=found is not None, slots=slots, **result)
 
 
-def replica(job):
-    return f"[CACHE_WARM_REPLICA_SKIPPED] a replica of {job['deployment']}; its primary is filled"
+def describe_skipped_replica(job):
+    return f"[CACHE_WARM_REPLICA_SKIPPED] skipped this replica of {job['deployment']}; only primaries are warmed"
 
 
 def run(module, job, folder):
-    """Start a filling, or follow the one that runs; return what the module returns."""
+    """Start a job or poll the running one, and return the module's result."""
     until = time.monotonic() + min(module.params["poll"], module.params["seconds"])
     name = module.params["follow"]
-    late = name and not module.params["seconds"]
+    has_timed_out = name and not module.params["seconds"]
     if not name:
         with warm_job.connect(job) as connection:
             if not connection.primary():
-                module.exit_json(changed=False, steps=[], reports=[], notes=[replica(job)], primary=False, slots=[])
-        own_folder(folder)
-        name = _started(with_ca(job, folder), folder, until)
+                module.exit_json(changed=False, steps=[], reports=[], notes=[describe_skipped_replica(job)], primary=False, slots=[])
+        create_state_directory(folder)
+        name = _try_start(write_ca_file(job, folder), folder, until)
         if not name and not module.params["seconds"]:
-            why = "another run fills this cache, and no time is left of cache_warm_seconds"
-            module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was filled: {why}.", steps=[])
+            reason = "cache_warm_seconds expired while another run was warming this cache"
+            module.fail_json(msg=f"[CACHE_WARM_LOCK_TIMEOUT] Nothing was warmed: {reason}.", steps=[])
         if not name:
             return {
                 "steps": [],
-                "moving": {"message": "[CACHE_WARM_LOCKED] waits for another run that fills this cache", "follow": {}},
+                "moving": {"message": "[CACHE_WARM_LOCKED] waiting for another warming run to finish", "follow": {}},
             }
-    found = _last(module, folder, name) if late else warm_worker.follow(folder, name, until)
+    found = _finish_timed_out_job(module, folder, name) if has_timed_out else warm_worker.follow(folder, name, until)
     if not found["ended"]:
         return {"steps": [], "moving": {"message": line(found["reports"]), "follow": {"follow": name}}}
     if found["why"]:
-        module.fail_json(msg=with_context("Nothing more was filled", f"{found['why']}."), steps=[])
+        module.fail_json(msg=with_context("Warming stopped", f"{found['why']}."), steps=[])
     reports = found["reports"]
     steps = [sentence(report) for report in reports]
     notes = (
-        [f"[CACHE_WARM_KEYS_EVICTED] meanwhile the server has evicted {found['evicted']} keys"]
+        [f"[CACHE_WARM_KEYS_EVICTED] the server evicted {found['evicted']} keys during warming"]
         if found["evicted"]
         else []
     )
@@ -193,39 +193,39 @@ def run(module, job, folder):
     if any(report["state"] in ("failed", "interrupted") for report in reports):
         names = [report["family"] for report in reports if report["state"] in ("failed", "interrupted")]
         module.fail_json(
-            msg=f"[CACHE_WARM_INCOMPLETE] Not filled to the end: {', '.join(names)}. {'. '.join(steps)}.", **result
+            msg=f"[CACHE_WARM_INCOMPLETE] Warming did not finish for {', '.join(names)}. {'. '.join(steps)}.", **result
         )
     return result
 
 
-def _last(module, folder, name):
-    """Return the last word of a filling whose time is over. It ends by itself, is told to, or the run fails."""
+def _finish_timed_out_job(module, folder, name):
+    """Return the final state of a job that has timed out, stopping it if needed. Fails if it does not stop."""
     found = warm_worker.follow(folder, name, time.monotonic() + 2)
     if not found["ended"]:
         warm_worker.stop(folder, name)
         found = warm_worker.follow(folder, name, time.monotonic() + 10)
     if not found["ended"]:
-        why = (
-            "no time is left of cache_warm_seconds; the filling was told to end, and waits for its source or the server"
+        reason = (
+            "cache_warm_seconds expired; the job was signalled to stop but is still waiting for its source or for Redis"
         )
-        module.fail_json(msg=f"[CACHE_WARM_STOP_TIMEOUT] Not filled to the end: {why}.", steps=[])
+        module.fail_json(msg=f"[CACHE_WARM_STOP_TIMEOUT] Warming did not finish: {reason}.", steps=[])
     return found
 
 
-def own_folder(folder):
-    """Make the folder of the instance. It is owned as the one above is, by the user of the units where there is one.
+def create_state_directory(folder):
+    """Create the instance's state directory with the owner of its parent, normally the service user.
 
-    Both are closed to others, as the units make them: they tell keys.
+    Both directories are private, because checkpoints contain key names.
     """
     if not os.path.isdir(folder):
         folders.make(os.path.dirname(folder), 0o700)
         folders.make(folder, 0o700)
-        above = os.stat(os.path.dirname(folder))
-        os.chown(folder, above.st_uid, above.st_gid)
+        parent = os.stat(os.path.dirname(folder))
+        os.chown(folder, parent.st_uid, parent.st_gid)
 
 
-def _started(job, folder, until):
-    """Return the name of a filling that was started, None while another run fills the cache."""
+def _try_start(job, folder, until):
+    """Start a job and return its ID, or None if another job still holds the lock at `until`."""
     while True:
         try:
             return warm_worker.start(job, folder)
@@ -236,17 +236,17 @@ def _started(job, folder, until):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     folder = os.path.join(module.params["state_dir"], module.params["name"])
     job = job_of(module.params)
     try:
-        # a filling is ended also where its server does not answer
+        # Stopping must work even if the server does not respond.
         if module.params["stop"] and not module.params["follow"]:
             names = warm_worker.running(folder)
             if not module.check_mode:
                 warm_worker.end(folder, names)
-            steps = ["[CACHE_WARM_STOP] end the filling that is under way"] if names else []
+            steps = ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
             check(module, job)

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Have the files that key families are filled from on a host, where its timers and the verb find them."""
+"""Copy the source files for cache warming to a host."""
 
 import grp
 import hashlib
@@ -11,36 +11,36 @@ from ansible_collections.cistern.core.plugins.module_utils.host import atomic, f
 
 DOCUMENTATION = r"""
 module: cache_warm_files
-short_description: Have the files that key families are filled from on a host
+short_description: Copy the source files for cache warming to a host
 description:
-  - Used through the action of the same name, which sends those files that differ.
-  - They belong to root and may be read by the group O(group), where there is one, and by nobody else.
+  - The action plugin of the same name transfers the changed files and calls this module.
+  - The files belong to root and are readable only by O(group), or only by root if that group does not exist.
   - Files of other families are removed.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  folder: {description: Where they lie on the host., type: path, required: true}
+  folder: {description: Destination directory on the host., type: path, required: true}
   files:
-    description: The files.
+    description: The source files, one per family.
     type: list
     elements: dict
     required: true
     suboptions:
       family: {description: The key family., type: str, required: true}
-      sha256: {description: Digest of the file., type: str, required: true}
-      sent: {description: Where the action has put it on the host., type: path}
-  group: {description: The group that reads them., type: str, default: cistern-warm}
+      sha256: {description: SHA-256 digest of the file., type: str, required: true}
+      sent: {description: Temporary path to which the action plugin transferred the file., type: path}
+  group: {description: The group that may read the files., type: str, default: cistern-warm}
 """
 EXAMPLES = r"""
-- name: Have the file of a family on the host
+- name: Copy the source file for user profiles
   cistern.core.cache_warm_files:
     folder: /var/lib/cistern/cache-warm-data/redis
     files:
       - {family: user_profile, file: /srv/inventory/warm/users.jsonl}
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-wanted: {description: Families whose file has to be sent., type: list, returned: always}
+steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: always}
+wanted: {description: Families whose file must be transferred., type: list, returned: always}
 """
 
 SPEC = {
@@ -62,7 +62,7 @@ MODE = 0o640
 
 
 def observe(folder):
-    """Return {family: {sha256, gid, mode}} of the files that are there."""
+    """Return {family: {sha256, gid, mode}} for the existing files."""
     found = {}
     for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else []:
         path = os.path.join(folder, name)
@@ -81,25 +81,25 @@ def _digest(path):
 
 
 def plan(files, gid, have):
-    """Return the steps: each (what to do, family)."""
+    """Return the steps as (action, family)."""
     steps = []
     for file in files:
-        is_now = have.get(file["family"])
-        if not is_now or is_now["sha256"] != file["sha256"]:
+        current = have.get(file["family"])
+        if not current or current["sha256"] != file["sha256"]:
             steps.append(("write", file["family"]))
-        elif (is_now["gid"], is_now["mode"]) != (gid, MODE):
+        elif (current["gid"], current["mode"]) != (gid, MODE):
             steps.append(("own", file["family"]))
-    gone = set(have) - {file["family"] for file in files}
-    return steps + [("remove", family) for family in sorted(gone)]
+    obsolete = set(have) - {file["family"] for file in files}
+    return steps + [("remove", family) for family in sorted(obsolete)]
 
 
 def apply(step, folder, sent, gid):
-    do, family = step
+    action, family = step
     path = os.path.join(folder, family + ENDING)
-    if do == "remove":
+    if action == "remove":
         os.unlink(path)
         return
-    if do == "write":
+    if action == "write":
         folders.make(folder)
         with open(sent[family], "rb") as source, atomic.replacing(path, MODE, (0, gid)) as target:
             shutil.copyfileobj(source, target)
@@ -109,24 +109,24 @@ def apply(step, folder, sent, gid):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     folder, files = module.params["folder"], module.params["files"]
     try:
         gid = grp.getgrnam(module.params["group"]).gr_gid
     except KeyError:
-        # nothing of the toolkit is installed there yet; playbooks/cache.yml hands them over
+        # The cache services are not installed yet. playbooks/cache.yml sets the group later.
         gid = 0
     sent = {file["family"]: file["sent"] for file in files if file["sent"]}
     steps = plan(files, gid, observe(folder))
-    words = {
-        "write": "[FILE_WRITE] write the file of",
-        "own": "[FILE_SET_PERMISSIONS] hand over the file of",
-        "remove": "[FILE_REMOVE] remove the file of",
+    messages = {
+        "write": "[FILE_WRITE] write the warming file for",
+        "own": "[FILE_SET_PERMISSIONS] set the group and mode of the warming file for",
+        "remove": "[FILE_REMOVE] remove the warming file for",
     }
     result = {
-        "steps": [f"{words[do]} {family}" for do, family in steps],
-        "wanted": [family for do, family in steps if do == "write" and family not in sent],
+        "steps": [f"{messages[action]} {family}" for action, family in steps],
+        "wanted": [family for action, family in steps if action == "write" and family not in sent],
     }
     if not module.check_mode and not result["wanted"]:
         for step in steps:

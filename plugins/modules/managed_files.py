@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Make files and folders so, all of them in one exchange."""
+"""Manage several files and directories in one module call."""
 
 import os
 
@@ -8,9 +8,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files, fo
 
 DOCUMENTATION = r"""
 module: managed_files
-short_description: Make files and folders so, all of them in one exchange
+short_description: Manage several files and directories in one module call
 description:
-  - Used through the action of the same name, which renders them.
+  - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment: [cistern.core.file.any]
@@ -45,7 +45,7 @@ SPEC = {
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     secret = {file["path"] for file in module.params["files"] if file["secret_content"] is not None}
     wanted = [
@@ -54,12 +54,12 @@ def main():
     ]
     have = files.observe([file["path"] for file in wanted])
     changed = [file for file in wanted if files.differs(file, have[file["path"]])]
-    closed = [text for file in changed if (text := folders.closed_to(file["path"], file["owner"]))]
-    if closed:
+    inaccessible = [text for file in changed if (text := folders.closed_to(file["path"], file["owner"]))]
+    if inaccessible:
         module.fail_json(
             msg=(
-                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(closed)}. Let it pass (chmod o+x), "
-                "or write another path."
+                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(inaccessible)}. Grant access (chmod o+x), "
+                "or choose another path."
             )
         )
     try:

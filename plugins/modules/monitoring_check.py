@@ -1,12 +1,12 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action monitoring_check, which runs on the controller and has no module."""
+"""Documentation for the monitoring_check action plugin, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: monitoring_check
-short_description: Validate what the inventory declares of monitoring
+short_description: Validate the monitoring variables
 description:
   - Runs on the controller, before a host is contacted. All errors are reported at once.
-  - Looks at all hosts of the groups C(redis), C(redis_sentinel), C(citus) and C(monitoring).
+  - Validates all hosts in the groups C(redis), C(redis_sentinel), C(citus) and C(monitoring).
   - Fails unless C(cistern_monitoring) is true for all of them.
 author: Cistern (@cistern)
 version_added: 0.1.0
@@ -14,22 +14,22 @@ options:
   removing: {description: Whether to accept an empty group C(monitoring)., type: bool, default: false}
 """
 EXAMPLES = r"""
-- name: Validate the inventory of monitoring
+- name: Validate the monitoring variables
   cistern.core.monitoring_check:
   register: __monitoring_check
   run_once: true
 """
 RETURN = r"""
-machines: {description: By host what its machine runs., type: dict, returned: success}
-claims: {description: By host what its machine must have free., type: dict, returned: success}
-targets: {description: "By job its targets, each with C(targets) and C(labels).", type: dict, returned: success}
+machines: {description: "For each host, the monitoring services on its machine.", type: dict, returned: success}
+claims: {description: "For each host, the ports and units that monitoring requires.", type: dict, returned: success}
+targets: {description: "Scrape targets by job, each with C(targets) and C(labels).", type: dict, returned: success}
 prometheus_addresses:
   description: Addresses of the hosts that run Prometheus.
   type: list
   elements: str
   returned: success
 deployments:
-  description: "What alerts have to know of each deployment, such as its number of C(replicas) and C(sentinels)."
+  description: "Expected values of each deployment for the alert rules, such as C(replicas) and C(sentinels)."
   type: list
   elements: dict
   returned: success
@@ -43,5 +43,5 @@ families:
   type: list
   elements: dict
   returned: success
-backs_up_citus: {description: Whether backups of Citus are declared., type: bool, returned: success}
+backs_up_citus: {description: Whether Citus backups are configured., type: bool, returned: success}
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Make units of systemd run with the files that they need, all of it in one exchange."""
+"""Manage systemd units, their files and their users in one module call."""
 
 import os
 
@@ -21,60 +21,60 @@ from ansible_collections.cistern.core.plugins.module_utils.units.plan import STE
 
 DOCUMENTATION = r"""
 module: systemd_units
-short_description: Make units of systemd run with the files that they need, all of it in one exchange
+short_description: Manage systemd units, their files and their users in one module call
 description:
-  - Writes the files, makes the users that files in C(/etc/sysusers.d) tell of, lets units start at boot, starts them,
-    and restarts those whose files are newer than their start. A run that was interrupted is finished by the next one.
-  - Files are validated by the program that reads them before one of them replaces anything.
-  - Used through the action of the same name, which renders the files.
+  - Writes the files, creates the users defined in C(/etc/sysusers.d), enables and starts the units, and restarts units
+    whose files changed after they started. The next run completes an interrupted run.
+  - Runs the O(checks) on the new files before replacing any file.
+  - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.file.any
 options:
-  users: {description: System users that the files tell of., type: list, elements: str, default: []}
+  users: {description: System users that the sysusers.d files define., type: list, elements: str, default: []}
   units:
-    description: The units.
+    description: The units to manage.
     type: list
     elements: dict
     default: []
     suboptions:
       name: {description: Name of the unit., type: str, required: true}
-      files: {description: "Paths, or patterns, whose change restarts it.", type: list, elements: str, default: []}
-      reloads: {description: Paths whose change reloads it., type: list, elements: str, default: []}
-      ready: {description: An address that answers when it has started., type: str, default: ''}
+      files: {description: Paths or globs whose change restarts the unit., type: list, elements: str, default: []}
+      reloads: {description: Paths whose change reloads the unit., type: list, elements: str, default: []}
+      ready: {description: HTTP URL that responds once the unit is ready., type: str, default: ''}
       intact:
-        description: Words of a command that fails where something that the unit made is gone; it is reloaded then.
+        description: Command that verifies the unit's effect, such as firewall rules. If it fails, the unit is reloaded.
         type: list
         elements: str
         default: []
-      absent: {description: Whether it must not run., type: bool, default: false}
+      absent: {description: Whether to stop and disable the unit., type: bool, default: false}
   sweep:
-    description: Patterns of paths of units; those that are there and not among O(files) are stopped and removed.
+    description: Path globs. Matching files that are not in O(files) are removed, and their units are stopped.
     type: list
     elements: str
     default: []
   where:
-    description: A path; where it is not, the units are not of this toolkit, and nothing is done.
+    description: If this path does not exist, Cistern does not manage the units and the module does nothing.
     type: path
   mark:
-    description: One of O(files); where it is not yet, files that are to change are somebody else's, and are set aside.
+    description: A path in O(files). While it does not exist, unmanaged files are backed up before they are replaced.
     type: path
   checks:
-    description: What has to succeed before O(files) are written.
+    description: Validation commands that must succeed before O(files) are written.
     type: list
     elements: dict
     default: []
     suboptions:
       command:
-        description: The words of a command; V({root}) is the folder below which the candidates lie as on the host.
+        description: The command and its arguments. V({root}) is the temporary root directory of the new files.
         type: list
         elements: str
         required: true
-      files: {description: Beginnings of the paths that it is about., type: list, elements: str, required: true}
-  waits: {description: Whether nothing is done while one of O(packages) is missing., type: bool, default: false}
-  packages: {description: Packages to look for., type: list, elements: str, default: []}
-  claims: {description: What the machine must have free. Where it is taken nothing is done., type: dict, default: {}}
+      files: {description: Path prefixes of the files to validate., type: list, elements: str, required: true}
+  waits: {description: Whether to do nothing until all O(packages) are installed., type: bool, default: false}
+  packages: {description: Packages to check for., type: list, elements: str, default: []}
+  claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict, default: {}}
 """
 EXAMPLES = r"""
 - name: Run a timer
@@ -86,18 +86,18 @@ EXAMPLES = r"""
       - {name: a.timer, files: [/etc/systemd/system/a.timer]}
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
+steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: always}
 health: {description: Units that have failed., type: list, returned: when observed}
-refused: {description: "What is in the way of O(claims), as sentences.", type: list, returned: always}
-missing: {description: Those of O(packages) that are not installed., type: list, returned: always}
-unseen: {description: Why nobody can tell before a run what would come of them., type: str, returned: always}
+refused: {description: A message for each conflict with O(claims)., type: list, returned: always}
+missing: {description: The O(packages) that are not installed., type: list, returned: always}
+unseen: {description: The reason why check mode cannot determine their versions., type: str, returned: always}
 """
 
 SPEC = UNITS
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, secret = wanted(module.params)
     missing = machine.missing(want["packages"])
@@ -107,19 +107,19 @@ def main():
         module.exit_json(changed=False, steps=[], refused=refused, **apt)
     have = observe(want)
     if module.check_mode or not plan(want, have):
-        change(module, want, have, secret, apt)
+        apply_and_exit(module, want, have, secret, apt)
     with lock.alone("units"):
-        change(module, want, observe(want), secret, apt)
+        apply_and_exit(module, want, observe(want), secret, apt)
 
 
-def change(module, want: Want, have, secret, apt):
-    """Do what differs from what there is, and end the module."""
+def apply_and_exit(module, want: Want, have, secret, apt):
+    """Plan and apply the changes, then exit the module."""
     steps = plan(want, have)
     safety.guard(steps, STEP_HAZARDS, want, have)
     result = {
         "health": units_health.sentences(want),
         "steps": reported(steps),
-        "diff": [files.diff(step["file"], have["files"][step["path"]]) for step in steps if shown(step, secret)],
+        "diff": [files.diff(step["file"], have["files"][step["path"]]) for step in steps if has_visible_diff(step, secret)],
         **apt,
         "refused": [],
     }
@@ -127,17 +127,17 @@ def change(module, want: Want, have, secret, apt):
         units_checks.validate(units_checks.due(want, steps), want["files"], module.check_mode)
     except Refused as error:
         module.fail_json(msg=with_context("Nothing was replaced", error), **{**result, "steps": [], "diff": []})
-    # what has just been loaded may be on trial, and is not to be asked yet
+    # Skip the `intact` commands during verification: newly loaded state may still await confirmation.
     loaded = want.copy()
     loaded["units"] = [{**unit, "intact": []} for unit in want["units"]]
     try:
         converge(module, steps, each(apply, describe), lambda: plan(loaded, observe(loaded)), describe, result)
     except RuntimeError as error:
-        module.fail_json(msg=with_prefix("To", error), changed=True, steps=result["steps"], **apt)
+        module.fail_json(msg=with_prefix("Failed to", error), changed=True, steps=result["steps"], **apt)
     module.exit_json(changed=bool(steps), **result)
 
 
-def shown(step, secret):
+def has_visible_diff(step, secret):
     return step["do"] == "write" and step["path"] not in secret
 
 

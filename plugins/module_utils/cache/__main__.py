@@ -1,9 +1,9 @@
-"""`python3 -m cistern.cache VERB ...`: what a host does for its cache by itself, from units of systemd."""
+"""Entry point of the cache services that systemd runs: `python3 -m cistern.cache OPERATION ...`."""
 
 import importlib
 import sys
 
-# verb -> the module whose main(verb, arguments) does it
+# The module that implements each operation.
 VERBS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.program"}
 
 

@@ -1,19 +1,19 @@
-"""Drop keys by pattern: SCAN finds them page by page, UNLINK takes them in batches, and nothing else is touched."""
+"""Delete keys by pattern, with SCAN and batched UNLINK."""
 
 from .key_patterns import Pattern
 
-# Keys that the server looks at in one step of SCAN, and keys of one UNLINK: each is well under a millisecond.
+# Keys per SCAN and per UNLINK. Each call takes well under a millisecond.
 PAGE = 1000
 BATCH = 500
-# Keys that a count remembers, 60 bytes each. A key that SCAN tells twice, as it may while the server makes its table
-# smaller, counts twice beyond.
+# Keys remembered for deduplication when counting, at 60 bytes each. Beyond this limit, a key that SCAN returns twice
+# (possible while the hash table shrinks) is counted twice.
 KEPT = 1_000_000
 
 
 def found(client, target):
-    """Yield lists of keys, at most BATCH long, that a target means: {pattern, values}.
+    """Yield the keys that match a target, {pattern, values}, in lists of at most BATCH.
 
-    A pattern that stands for one key is asked for by its name; the keys of others are found by SCAN.
+    A pattern that identifies a single key is looked up directly, without SCAN.
     """
     pattern = Pattern(target["pattern"])
     if not pattern.open_with(target["values"]):
@@ -22,39 +22,39 @@ def found(client, target):
             yield [key]
         return
     glob, regex = pattern.matcher(target["values"])
-    cursor, waiting = 0, {}
+    cursor, pending = 0, {}
     while True:
         cursor, keys = client.scan(cursor=cursor, match=glob, count=PAGE)
-        # SCAN may tell a key twice
-        waiting.update(dict.fromkeys(key for key in keys if regex.fullmatch(key)))
-        while len(waiting) >= BATCH or (waiting and not cursor):
-            batch = list(waiting)[:BATCH]
+        # SCAN can return a key twice.
+        pending.update(dict.fromkeys(key for key in keys if regex.fullmatch(key)))
+        while len(pending) >= BATCH or (pending and not cursor):
+            batch = list(pending)[:BATCH]
             for key in batch:
-                del waiting[key]
+                del pending[key]
             yield batch
         if not cursor:
             return
 
 
 def count(client, target, earlier=()):
-    """Return (how many keys a target means now, the first few of them), without those that `earlier` ones mean."""
-    gone = [Pattern(each["pattern"]).matcher(each["values"])[1] for each in earlier]
-    some: list = []
+    """Return (number of matching keys, up to three examples), excluding keys that match an `earlier` target."""
+    excluded = [Pattern(each["pattern"]).matcher(each["values"])[1] for each in earlier]
+    examples: list = []
     seen: set = set()
     number = 0
     for batch in found(client, target):
-        keys = [key for key in batch if hash(key) not in seen and not any(each.fullmatch(key) for each in gone)]
+        keys = [key for key in batch if hash(key) not in seen and not any(each.fullmatch(key) for each in excluded)]
         seen.update(hash(key) for key in keys[: KEPT - len(seen)])
         number += len(keys)
-        some = (some + keys)[:3]
-    return number, some
+        examples = (examples + keys)[:3]
+    return number, examples
 
 
 def drop(client, target):
-    """UNLINK the keys of a target. Returns (how many were there, the first few of them)."""
-    some: list = []
-    gone = 0
+    """UNLINK the keys that match a target. Return (number deleted, up to three examples)."""
+    examples: list = []
+    deleted = 0
     for batch in found(client, target):
-        gone += client.unlink(*batch)
-        some = (some + batch)[:3]
-    return gone, some
+        deleted += client.unlink(*batch)
+        examples = (examples + batch)[:3]
+    return deleted, examples

@@ -1,4 +1,4 @@
-"""How keys are shown to people: they are bytes of any kind, and whoever writes into the cache chooses them."""
+"""Format key names for display. Keys are arbitrary bytes that any client can choose."""
 
 import re
 
@@ -10,17 +10,17 @@ _NUMBERS = re.compile(
 
 
 def shown(key):
-    """Return a key as text of one line: what cannot be printed as \\xNN or \\uNNNN, a long one cut."""
+    r"""Return a key as one truncated line, with unprintable characters escaped as \xNN or \uNNNN."""
     text = key[: LONGEST * 4].decode(errors="backslashreplace")
-    text = "".join(each if each.isprintable() else _escaped(each) for each in text)
+    text = "".join(each if each.isprintable() else _escape(each) for each in text)
     return f"{text[:LONGEST]}..." if len(text) > LONGEST or len(key) > LONGEST * 4 else text
 
 
-def _escaped(letter):
-    number = ord(letter)
+def _escape(character):
+    number = ord(character)
     return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
 
 
 def shape(key):
-    """Return the pattern of a key of no family: numbers as <n>, UUIDs as <uuid>, long hexadecimal ones as <hex>."""
+    """Derive a pattern from a key by replacing numbers with <n>, UUIDs with <uuid> and long hex strings with <hex>."""
     return shown(_NUMBERS.sub(lambda found: b"<%s>" % str(found.lastgroup).encode(), key[: LONGEST * 4]))

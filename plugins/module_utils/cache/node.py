@@ -1,4 +1,4 @@
-"""Keys at one node of a cluster, which answers for those of its own slots alone, and only while it has them."""
+"""Access keys on a single Redis Cluster node, which serves only the slots that it currently owns."""
 
 import re
 
@@ -7,42 +7,42 @@ from ..redis.local_client import redis
 
 
 def held(client):
-    """Return the cluster's nodes.Held of a server, None where it is in no cluster."""
+    """Return the node's slot ownership, or None if cluster mode is disabled."""
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
     return nodes.held(client.execute_command("CLUSTER", "NODES").decode())
 
 
 def redirects(error):
-    """Whether an error says that another node has the key: MOVED or ASK, which newer versions of redis-py take off."""
+    """Return whether an error is MOVED or ASK. Newer redis-py versions strip that prefix from the message."""
     return type(error).__name__ in ("MovedError", "AskError") or bool(re.search(r"\b(MOVED|ASK) \d+ ", str(error)))
 
 
 def answers(client, commands):
-    """Return the answers to commands of one key each, None where another node has it.
+    """Run single-key commands and return their replies, with None for keys on another node.
 
-    A replica answers after READONLY, and a node that is only just getting a slot after ASKING; others mind neither.
+    READONLY allows reads on a replica, and ASKING allows access to an importing slot. Both are harmless on other nodes.
     """
     pipeline = client.pipeline(transaction=False)
     pipeline.execute_command("READONLY")
     for words in commands:
         pipeline.execute_command("ASKING")
         pipeline.execute_command(*words)
-    found = [None if redirects(each) else each for each in pipeline.execute(raise_on_error=False)[2::2]]
-    for each in found:
+    replies = [None if redirects(each) else each for each in pipeline.execute(raise_on_error=False)[2::2]]
+    for each in replies:
         if isinstance(each, redis.RedisError):
             raise each
-    return found
+    return replies
 
 
 class Node:
-    """Stands for a client where keys are dropped: of several keys at once, each is a command of its own.
+    """A client adapter for deleting keys on a cluster node. It sends one command per key.
 
-    Keys of slots that the node neither has nor is getting are left behind by a move that went wrong, and are nobody's.
+    It ignores orphaned keys that a failed migration left in slots that the node neither owns nor imports.
     """
 
-    def __init__(self, client, its):
-        self._client, self._slots = client, its.own | its.getting
+    def __init__(self, client, ownership):
+        self._client, self._slots = client, ownership.own | ownership.getting
 
     def exists(self, key):
         return sum(each or 0 for each in answers(self._client, [("EXISTS", key)]))

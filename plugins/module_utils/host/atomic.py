@@ -1,6 +1,6 @@
-"""A file that is replaced whole: a reader sees the old one or the new one, and what fails leaves the old one alone.
+"""Replace files atomically. Readers see the old or the new content, and a failure leaves the old file intact.
 
-It imports nothing of the toolkit: programs on hosts have it beside them.
+This module is also installed on hosts, so it must not import from the collection.
 """
 
 import contextlib
@@ -9,17 +9,17 @@ import tempfile
 
 
 def write(path, text, mode=0o644, errors="strict", **more):
-    """Replace a file by a text, whose ends of lines stay; the rest as in replacing()."""
+    """Replace a file with UTF-8 text, preserving line endings. Other options are those of `replacing`."""
     with replacing(path, mode, **more) as file:
         file.write(text.encode("utf-8", errors))
 
 
 @contextlib.contextmanager
 def replacing(path, mode, owner=None, modified=None, durable=False):
-    """Give a binary file that takes the place of another one when the block ends.
+    """Yield a binary file that replaces `path` when the block exits without an error.
 
-    `owner` is (uid, gid), `modified` the time it shall be said to be modified at; a `durable` one outlives a loss of
-    power. Until then nobody else reads it, and its name begins with a dot and has the ending of no file.
+    `owner` is (uid, gid) and `modified` is the mtime to set. `durable` calls fsync before the rename. The temporary
+    file is private and hidden, and has a random suffix so that globs such as *.prom do not match it.
     """
     folder, name = os.path.split(path)
     handle, temporary = tempfile.mkstemp(dir=folder or ".", prefix=f".{name}.")

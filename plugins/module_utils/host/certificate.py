@@ -1,4 +1,4 @@
-"""The certificate of a server and its key: whether one is due, and a new one put in place."""
+"""Decide whether a server's TLS certificate must be replaced, and install a new certificate and key."""
 
 from __future__ import annotations
 
@@ -12,108 +12,108 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 
 DAY = 24 * 3600
-# X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED of OpenSSL; Python names the first from 3.10 on
+# OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
 PARTIAL_CHAIN, HAS_EXPIRED = 0x80000, 10
-LOST = "[TLS_CA_MISSING] its CA is not on the controller"
-OTHER_CA = "[TLS_CERT_OTHER_CA] its certificate is of another CA"
-# who trusts the others alone reaches it no more, a run neither
-LEFT = "[TLS_CERT_UNTRUSTED] its certificate is of a CA that is trusted no more"
-ROTATED = "[TLS_CERT_ROTATION_REQUESTED] a new one is asked for"
-NONE = "[TLS_CERT_MISSING] it has none"
-REISSUED = "[TLS_CERT_REISSUED] another one lies on the controller"
-EXPIRED = "[TLS_CERT_EXPIRED] its certificate has ended"
-OTHER_KEY = "[TLS_CERT_KEY_MISMATCH] its certificate is of another key"
+LOST = "[TLS_CA_MISSING] the CA is missing on the controller"
+OTHER_CA = "[TLS_CERT_OTHER_CA] the certificate was issued by a different CA"
+# Clients that trust only the configured CAs, including Cistern, can no longer connect.
+LEFT = "[TLS_CERT_UNTRUSTED] the certificate was issued by a CA that is no longer trusted"
+ROTATED = "[TLS_CERT_ROTATION_REQUESTED] certificate rotation was requested"
+NONE = "[TLS_CERT_MISSING] no certificate is installed"
+REISSUED = "[TLS_CERT_REISSUED] the controller has a different certificate"
+EXPIRED = "[TLS_CERT_EXPIRED] the certificate has expired"
+OTHER_KEY = "[TLS_CERT_KEY_MISMATCH] the certificate does not match the private key"
 
 
 class Pair(typing.TypedDict):
-    """Paths."""
+    """Paths of a certificate and its private key."""
 
     certificate: str
     key: str
 
 
 class Certificate(typing.TypedDict):
-    # paths
+    # Paths on the host.
     ca: str
     certificate: str
     key: str
-    # the CAs that are trusted, and the one that signs
+    # PEM text of the trusted CAs and of the signing CA.
     ca_content: str
     authority: str
     names: list[str]
     days_left: int
     rotate: bool
-    # empty where the CA has not been asked
+    # Empty if no certificate has been signed in this run.
     certificate_content: str
-    # whether the operator has it from somebody else, who alone makes another
+    # True if an external CA issues the certificate, so Cistern cannot renew it.
     issued: bool
-    # what programs of the machine show to servers, where these ask for it
+    # The client certificate that the machine's services use for mTLS.
     client: Pair | None
 
 
 class CertificateState(typing.TypedDict):
     trusts: bool
-    # why a new one is due, as a part of a sentence
+    # The reason for replacing the certificate, or "".
     why: str
 
 
 def observe(tls: Certificate) -> CertificateState:
-    """Return {trusts, why}: whether the file of trusted CAs is the wanted one, and why a certificate is due, or ''."""
+    """Return whether the CA bundle is up to date (`trusts`) and the reason to replace the certificate (`why`)."""
     return {"trusts": _read(tls["ca"]) == tls["ca_content"], "why": due(tls)}
 
 
 def due(tls: Certificate) -> str:
-    """Return why a new certificate is due, as a part of a sentence; empty where none is."""
+    """Return the coded reason why the server certificate must be replaced, or ""."""
     if not _exists(tls):
         return NONE
     if not tls["authority"]:
         return LOST
-    why = _why_another(tls)
-    return LEFT if why and not _is_trusted(tls["certificate"], tls["key"], tls["ca_content"]) else why
+    reason = _find_renewal_reason(tls)
+    return LEFT if reason and not _is_trusted(tls["certificate"], tls["key"], tls["ca_content"]) else reason
 
 
-def _why_another(tls):
+def _find_renewal_reason(tls):
     if tls.get("issued"):
-        if not _belongs(tls["certificate"], tls["key"], _stamps(tls)):
+        if not _is_matching_pair(tls["certificate"], tls["key"], _stat_pair(tls)):
             return OTHER_KEY
         if _read(tls["certificate"]) == tls["certificate_content"]:
             return ""
-        stays = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
-        return REISSUED if stays else OTHER_CA
-    return _judged(tls, tls, tls["names"])
+        has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
+        return REISSUED if has_same_ca else OTHER_CA
+    return _check_pair(tls, tls, tls["names"])
 
 
 def client_due(tls: Certificate, common_name="") -> str:
-    """Return the same of the one that programs of the machine show to servers; empty also where nobody asks for it.
+    """Return the coded reason why the client certificate must be replaced, or "". Also "" without mTLS.
 
-    `common_name` is what a server may know its owner by.
+    If `common_name` is set, the certificate's subject must match it.
     """
     pair = tls.get("client")
     if not pair or (_exists(pair) and not tls["authority"]):
         return ""
     if not _exists(pair):
         return NONE
-    return _judged(pair, tls, (), common_name)
+    return _check_pair(pair, tls, (), common_name)
 
 
 def client_needed(tls: Certificate | None) -> str:
-    """Return the same without what client_moves() tells: a run that has begun goes on with the one that is there."""
-    why = client_due(tls) if tls else ""
-    return "" if why == OTHER_CA else why
+    """Return the reason to replace the client certificate immediately, or "". A change of CA is deferred."""
+    reason = client_due(tls) if tls else ""
+    return "" if reason == OTHER_CA else reason
 
 
 def client_moves(tls: Certificate | None) -> str:
-    """Return whether programs get one of another CA, as a reason: as soon as the servers here trust that.
+    """Return a reason if the client certificate can now be replaced with one from the new CA, or "".
 
-    They would refuse who shows it before, the run too that brings them to trust it.
+    The local servers must trust that CA first. Otherwise they would reject the run that updates their CA bundle.
     """
     return OTHER_CA if tls and client_due(tls) == OTHER_CA and tls["authority"] in (_read(tls["ca"]) or "") else ""
 
 
 def without_connection(tls: Certificate | None) -> dict:
-    """Return what drift() reports of the certificates of a machine where nothing answers: {certificate, ..., trusts}.
+    """Return {certificate, client_certificate, trusts} from the files alone, or {} without TLS.
 
-    Who comes with one that has ended, or trusts a damaged one, gets in nowhere: a run has to know of it.
+    An expired certificate or a damaged CA bundle prevents connections, so it must be detected without one.
     """
     if not tls:
         return {}
@@ -125,46 +125,46 @@ def _exists(pair):
     return os.path.exists(pair["certificate"]) and os.path.exists(pair["key"])
 
 
-def _stamps(pair):
-    """Return what changes when a file is written anew."""
+def _stat_pair(pair):
+    """Return the inode and mtime of both files, as a cache key."""
     return tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (pair["certificate"], pair["key"])))
 
 
-def _judged(pair, tls, names, common_name=""):
-    files_of = pair["certificate"], pair["key"], _stamps(pair)
-    why = _why(*files_of, tls["authority"], tls["days_left"], tuple(names), common_name)
-    return why or (ROTATED if tls.get("rotate") else "")
+def _check_pair(pair, tls, names, common_name=""):
+    identity = pair["certificate"], pair["key"], _stat_pair(pair)
+    reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
+    return reason or (ROTATED if tls.get("rotate") else "")
 
 
 @functools.lru_cache(maxsize=8)
-def _why(certificate, key, stamps, authority, days_left, names, common_name):
-    """Return why a certificate is no good any more, '' where it is."""
-    if not _belongs(certificate, key, stamps):
-        # a run was killed between the two
+def _check_certificate(certificate, key, stamps, authority, days_left, names, common_name):
+    """Return the coded reason why a certificate must be replaced, or ""."""
+    if not _is_matching_pair(certificate, key, stamps):
+        # A run was killed between writing the key and writing the certificate.
         return OTHER_KEY
-    # it takes 20 ms, which a machine without TLS does not pay
+    # Imported late, because it takes 20 ms.
     import ssl
 
     try:
-        # not by the CA of now: one that is trusted beside it is on its way out
-        shown = _shown(certificate, key, authority)
+        # Verify against the signing CA only. Other trusted CAs are being phased out.
+        decoded = _verify_and_decode(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
         return EXPIRED if error.verify_code == HAS_EXPIRED else OTHER_CA
-    if ssl.cert_time_to_seconds(shown["notAfter"]) < time.time() + days_left * DAY:
-        return f"[TLS_CERT_EXPIRING] its certificate ends within {days_left} days"
-    if common_name and shown["subject"] != ((("commonName", common_name),),):
-        return f"[TLS_CERT_WRONG_COMMON_NAME] its certificate is not that of {common_name}"
-    named = {_plain(name) for _kind, name in shown.get("subjectAltName", ())}
-    missing = [name for name in names if _plain(name) not in named]
-    return f"[TLS_CERT_NAME_MISMATCH] its certificate does not name {missing[0]}" if missing else ""
+    if ssl.cert_time_to_seconds(decoded["notAfter"]) < time.time() + days_left * DAY:
+        return f"[TLS_CERT_EXPIRING] the certificate expires within {days_left} days"
+    if common_name and decoded["subject"] != ((("commonName", common_name),),):
+        return f"[TLS_CERT_WRONG_COMMON_NAME] the certificate's common name is not {common_name}"
+    named = {_normalize_name(name) for _kind, name in decoded.get("subjectAltName", ())}
+    missing = [name for name in names if _normalize_name(name) not in named]
+    return f"[TLS_CERT_NAME_MISMATCH] the certificate is not valid for {missing[0]}" if missing else ""
 
 
 def _is_trusted(certificate, key, authorities):
-    """Whether a certificate is of one of these CAs, be it that it has ended; also where it cannot be shown."""
+    """Return whether one of the CAs issued the certificate, ignoring expiry. True if it cannot be loaded."""
     import ssl
 
     try:
-        _shown(certificate, key, authorities)
+        _verify_and_decode(certificate, key, authorities)
     except ssl.SSLCertVerificationError as error:
         return error.verify_code == HAS_EXPIRED
     except ssl.SSLError:
@@ -173,21 +173,20 @@ def _is_trusted(certificate, key, authorities):
 
 
 @functools.lru_cache(maxsize=8)
-def _belongs(certificate, key, _stamps_of_both):
-    """Whether a certificate is of the key beside it."""
+def _is_matching_pair(certificate, key, _cache_key):
     import ssl
 
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key)
-    except ssl.SSLError:  # also where one of them cannot be read
+    except ssl.SSLError:  # Includes malformed files.
         return False
     return True
 
 
-def _shown(certificate, key, authority):
-    """Return what a certificate says, as a server has it that trusts one CA: {notAfter, subjectAltName}.
+def _verify_and_decode(certificate, key, authority):
+    """Verify a certificate against a CA and return it as `getpeercert` does. Raises ssl.SSLError.
 
-    The server and who shows it to it are both here, in memory: openssl takes 50 ms of a machine for each question.
+    Uses an in-memory TLS handshake, because each call of the openssl command takes 50 ms.
     """
     import ssl
 
@@ -197,31 +196,31 @@ def _shown(certificate, key, authority):
     server.verify_mode, server.verify_flags = ssl.CERT_REQUIRED, server.verify_flags | PARTIAL_CHAIN
     for context in (server, client):
         context.load_cert_chain(certificate, key)
-    there, back = ssl.MemoryBIO(), ssl.MemoryBIO()
-    accepting, connecting = server.wrap_bio(there, back, server_side=True), client.wrap_bio(back, there)
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
+    accepting, connecting = server.wrap_bio(to_server, to_client, server_side=True), client.wrap_bio(to_client, to_server)
     for end in (connecting, accepting) * 2:
         with contextlib.suppress(ssl.SSLWantReadError):
             end.do_handshake()
     return accepting.getpeercert()
 
 
-def _plain(name):
-    """Return a name or an address in one spelling."""
+def _normalize_name(name):
+    """Return the canonical form of a host name or IP address."""
     try:
         return str(ipaddress.ip_address(name.strip()))
     except ValueError:
         return name.lower()
 
 
-def of_phase(tls, may):
-    """Return what is wanted of a certificate; a new one that is asked for is made in one phase, and not again."""
-    return {**tls, "rotate": tls["rotate"] and may} if tls else None
+def of_phase(tls, may_rotate):
+    """Return the certificate specification for one phase of a run. Only a phase with `may_rotate` rotates it."""
+    return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
 
 
 def unread(tls: Certificate | None, since: float) -> bool:
-    """Whether there is another certificate, or are other CAs, than a server has that last read them at that time.
+    """Return whether the certificate, key or CA bundle changed after the server loaded them at Unix time `since`.
 
-    So it is where a run was killed before it told the server, and where two instances have one file of CAs.
+    This happens if a run was killed before the reload, or if two instances share a CA bundle.
     """
     return tls is not None and files.newer([tls["ca"], tls["certificate"], tls["key"]], since)
 
@@ -235,9 +234,9 @@ def _read(path):
 
 
 def install(tls: Certificate, user):
-    """Put the new key and its certificate in place, one right after the other: connections are made all the time."""
+    """Install the new key and certificate back to back, to minimize the time in which they do not match."""
     if not tls["certificate_content"]:
-        raise RuntimeError("[TLS_CERT_NOT_SIGNED] the CA has given none")
+        raise RuntimeError("[TLS_CERT_NOT_SIGNED] no signed certificate is available to install")
     attributes = {"owner": user, "group": user}
     with open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}

@@ -1,4 +1,4 @@
-"""The holes that a package of a distribution has closed, as its own changelog names them: its version tells of none."""
+"""Read fixed CVEs from Debian package changelogs. The version number does not reveal backported fixes."""
 
 import glob
 import gzip
@@ -7,14 +7,14 @@ import subprocess
 import tempfile
 
 PATH = "/usr/share/doc/{}/changelog.Debian.gz"
-# What is older nobody asks for.
+# Older CVEs are not tracked.
 HOLE = re.compile(r"CVE-20(?:2[4-9]|[3-9]\d)-\d+")
-# Seconds; a run that installs it has the same source before it.
+# Download timeout in seconds.
 PATIENCE = 10
 
 
 def closed(names, root=""):
-    """Return their ids, by the first of these packages that has a changelog; None where none of them has."""
+    """Return the sorted CVE IDs in the changelog of the first package that has one, or None if none has."""
     for name in names:
         try:
             with gzip.open(root + PATH.format(name), "rt", encoding="utf-8", errors="replace") as file:
@@ -25,7 +25,7 @@ def closed(names, root=""):
 
 
 def closed_by_offered(name):
-    """Return those of the package that apt would install, which is fetched for it and not kept; else None."""
+    """Download the apt candidate of a package temporarily and return its CVE IDs, or None on failure."""
     with tempfile.TemporaryDirectory() as folder:
         options = [f"Acquire::http::Timeout={PATIENCE}", f"Acquire::https::Timeout={PATIENCE}", "Acquire::Retries=0"]
         command = ["apt-get", "download", *[word for option in options for word in ("-o", option)], name]
@@ -34,7 +34,7 @@ def closed_by_offered(name):
 
 
 def closed_by(path, name):
-    """Return those of a package in a file."""
+    """Return the CVE IDs in the changelog of a .deb file, or None if it has no changelog."""
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(["dpkg-deb", "--extract", path, folder], capture_output=True, check=False)
         return closed([name], root=folder)

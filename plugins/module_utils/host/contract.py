@@ -1,4 +1,4 @@
-"""What planners are told of files and units: the shapes that domains share."""
+"""Types for the desired and observed state of files and units, shared by all planners."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ class File(typing.TypedDict):
 
 
 class WantedFile(File, total=False):
-    # a folder has none
+    # Without content, the path is a directory.
     content: str | None
     secret_content: str | None
     absent: bool
@@ -35,19 +35,19 @@ class _Unit(typing.TypedDict):
     load: str
     active: str
     enabled: str
-    # systemd has not read its files yet
+    # The unit needs a daemon-reload.
     reload: bool
 
 
 class UnitState(_Unit):
     pid: int
-    # in seconds since the epoch, 0 if not running
+    # Unix time, or 0 if the unit is not running.
     started: float
-    # what of it an upgrade has replaced on disk while it runs, as part of a sentence; '' for nothing
+    # A phrase that names the running executable or library that an upgrade replaced on disk, or "".
     replaced: str
 
 
 class UnitOfAnyKind(_Unit):
     since: float
-    # how often systemd has started it again by itself since a run or somebody has
+    # Automatic restarts since the last manual start.
     restarts: int

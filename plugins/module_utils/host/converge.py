@@ -1,15 +1,12 @@
-"""How a module brings a machine from what there is to what is wanted: the steps of a plan, and a second look.
-
-A module observes, plans, and hands the steps to converge(); what it does in check mode is the same without taking one.
-"""
+"""Apply the steps of a plan, then verify that the host has reached the desired state."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import text_of, with_context, with_default
 
 
 def each(apply, describe, failures=(OSError, RuntimeError)):
-    """Return what takes steps one by one; a RuntimeError says at which one of them it failed, and why."""
+    """Return a function that applies a list of steps in order and raises RuntimeError naming the step that failed."""
 
-    def take(steps):
+    def apply_all(steps):
         for step in steps:
             try:
                 apply(step)
@@ -17,23 +14,24 @@ def each(apply, describe, failures=(OSError, RuntimeError)):
                 cause = with_default("[HOST_STEP_FAILED]", error)
                 raise RuntimeError(with_context(text_of(describe(step)), cause)) from error
 
-    return take
+    return apply_all
 
 
-def converge(module, steps, take, left, describe, result):
-    """Take the steps; look again, and fail if one is left. In check mode nothing is done.
+def converge(module, steps, apply_all, replan, describe, result):
+    """Apply the steps, and fail the module if a new plan is not empty. Does nothing in check mode.
 
-    `take(steps)` takes them, `left()` returns the steps of a second look, `describe(step)` is a step as a sentence.
+    `apply_all(steps)` applies them, `replan()` returns the remaining steps, and `describe(step)` returns a message.
     """
     if steps and not module.check_mode:
-        take(steps)
-        settled(module, left(), describe, result)
+        apply_all(steps)
+        settled(module, replan(), describe, result)
 
 
-def settled(module, left, describe, result):
-    """Fail the module if steps are left after a run: something else sets the value too, or undoes it."""
-    if left:
-        sentences = "; ".join(map(describe, left))
+def settled(module, remaining, describe, result):
+    """Fail the module if steps remain after a run, which means that something else has reverted a change."""
+    if remaining:
+        pending = "; ".join(map(describe, remaining))
         module.fail_json(
-            msg=f"[HOST_NOT_CONVERGED] After the run this still differs: {sentences}", **{"changed": True, **result}
+            msg=f"[HOST_NOT_CONVERGED] Changes are still pending after the run: {pending}",
+            **{"changed": True, **result},
         )

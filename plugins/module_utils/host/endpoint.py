@@ -1,29 +1,29 @@
-"""Where a server is reached, how that is written, and which spellings are the same place.
+"""Format and compare server addresses.
 
-It imports nothing of the toolkit: programs on hosts have it beside them.
+This module is also installed on hosts, so it must not import from the collection.
 """
 
 import ipaddress
 import typing
 
 LOOPBACK = ("127.0.0.1", "::1", "localhost")
-# What a server listens on when it listens everywhere: where a client of its own machine reaches it.
+# The loopback address to connect to for each wildcard bind address.
 EVERYWHERE = {"*": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1", "::*": "::1"}
 
 
 def name_key(name):
-    """Return a host name as it is compared: large and small letters are the same, a dot at the end says nothing."""
+    """Normalize a host name for comparison: lowercase, without a trailing dot."""
     return str(name).lower().rstrip(".")
 
 
 def connectable(address):
-    """Return where to connect for an address to listen on: `-` marks one that may be missing, `*` is all of them."""
+    """Return the address to connect to for a Redis bind address, which may be a wildcard or have a `-` prefix."""
     address = str(address).lstrip("-")
     return EVERYWHERE.get(address, address)
 
 
 def is_loopback(address):
-    """Whether a machine reaches itself alone at an address. For one to listen on, ask for where it is connectable."""
+    """Return whether an address or name is loopback. Convert wildcard bind addresses first."""
     try:
         return ipaddress.ip_address(str(address).partition("%")[0]).is_loopback
     except ValueError:
@@ -31,14 +31,14 @@ def is_loopback(address):
 
 
 class Endpoint(typing.NamedTuple):
-    """An address or a name, a port, and whether it is TLS that is spoken there."""
+    """An IP address or host name, a port, and whether the port uses TLS."""
 
     address: str
     port: int
     tls: bool = False
 
     def key(self):
-        """Return it as one word by which it is compared; an address or a name in another spelling is the same place."""
+        """Return "address port" with the address in canonical form, for comparison."""
         try:
             address = str(ipaddress.ip_address(self.address))
         except ValueError:
@@ -46,6 +46,6 @@ class Endpoint(typing.NamedTuple):
         return f"{address} {self.port}"
 
     def __str__(self):
-        """As URLs have it: address:port, one of IPv6 in brackets."""
+        """Return address:port, with an IPv6 address in brackets."""
         address = str(self.address)
         return f"[{address}]:{self.port}" if ":" in address else f"{address}:{self.port}"

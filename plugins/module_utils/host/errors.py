@@ -1,20 +1,20 @@
-"""What a module of the toolkit says that it cannot do, by what it means for the host."""
+"""Module errors, classified by their effect on the host."""
 
 
 class Refused(Exception):
-    """What would be unsafe, or cannot be; nothing was touched. Each argument is a reason, and says what to do."""
+    """The operation is unsafe or impossible, and nothing was changed. Each argument is a reason with its remedy."""
 
     def __str__(self):
         return "; ".join(map(str, self.args))
 
 
 class LosesData(Refused):
-    """What would cost data, which is known before anything is done."""
+    """The operation was refused because it would lose data."""
 
 
 class Failed(Exception):
-    """What was begun and is not whole; one sentence says why and what is left."""
+    """The operation started but did not complete. The message gives the cause and the resulting state."""
 
 
 class Unusable(Exception):
-    """A configuration that the server itself does not take, in its own words."""
+    """The server rejected a configuration. The message is the server's error."""

@@ -1,4 +1,4 @@
-"""What a machine is and has: system, memory, packages. Reads only, and takes the place of fact gathering."""
+"""Gather a machine's release, memory and packages. Replaces Ansible's fact gathering."""
 
 import glob
 import os
@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims import ob
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
 # Every monitored machine has the node exporter.
 EXPORTERS = "/etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf"
-# Files that stand for programs of the toolkit: those of caches, what families are filled from, those of backups.
+# Files that indicate which of Cistern's services are installed.
 PROGRAMS = (
     FIREWALL,
     EXPORTERS,
@@ -25,15 +25,18 @@ PROGRAMS = (
 
 
 def observe(names, paths, claims=None):
-    """Return {distribution, release, memory_mb, cores, container, packages, files, programs, closed, offered, unseen,
-    host}.
+    """Return the facts of this machine, for the packages `names` and the files `paths`.
 
-    `packages` gives each installed one's {version, hold}, `files` the files.marks() of those that exist, `programs`
-    what the role cache has there, `closed` the holes that the package of Redis names as closed, `offered` the version
-    that apt would install of the first package that is missing, `unseen` is that of `unseen()`, `host` what there is of
-    what a run `claims`.
+    * distribution, release, memory_mb, cores, container: the system.
+    * packages: {name: {version, hold}} of the installed packages.
+    * files: {path: {owner, group, mode, sha256}} of the existing files.
+    * programs: existing paths that belong to Cistern's services.
+    * closed: CVE IDs in the changelog of the Redis package, or None.
+    * offered: the apt candidate version of the first missing package.
+    * unseen: the reason why check mode cannot determine the versions of missing packages, or "".
+    * host: the current use of the resources in `claims`; see claims/observe.py.
     """
-    release = _os_release()
+    release = _read_os_release()
     installed = packages.installed(names)
     missing = [name for name in names if name not in installed]
     return {
@@ -46,12 +49,12 @@ def observe(names, paths, claims=None):
         "files": {path: files.marks(found) for path, found in files.observe(paths).items() if found},
         "programs": [path for pattern in PROGRAMS for path in glob.glob(pattern)],
         "closed": changelog.closed([name for name in installed if name.startswith("redis-")]),
-        **_of_apt(missing),
+        **_query_candidates(missing),
         "host": host_claims.observe(claims),
     }
 
 
-def _os_release():
+def _read_os_release():
     with open("/etc/os-release", encoding="utf-8") as file:
         return {key: text.strip('"') for key, _sep, text in (line.strip().partition("=") for line in file)}
 
@@ -74,23 +77,23 @@ def missing(names):
 
 
 def unseen(names):
-    """Return why nobody can tell before a run what would come of these packages; '' where apt knows them.
+    """Return the reason why check mode cannot determine the versions of these packages, or "".
 
-    A machine that was made a moment ago may have no lists, and one without python3-apt is asked by Ansible only once
-    it has installed that.
+    A new machine may have no package lists, and Ansible's apt module cannot run in check mode without python3-apt.
     """
-    return _of_apt(names)["unseen"]
+    return _query_candidates(names)["unseen"]
 
 
 def offered(names):
-    """Return {name: {version, offered, security}} of packages: what is installed, what apt would install, and whether a
-    newer one comes from a suite of security updates.
+    """Return {name: {version, offered, security}} for the given packages.
+
+    These are the installed version, the apt candidate, and whether a security suite has a newer version.
     """
     installed, found = packages.installed(names), {}
-    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _policy(names), re.MULTILINE))
+    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
     for name in names:
         text = known.get(name, "")
-        # the newest is the first, and the installed one has stars
+        # Versions are listed newest first, and *** marks the installed one.
         newer = text.partition("Version table:")[2].partition("\n *** ")[0]
         found[name] = {
             "version": installed.get(name, {"version": ""})["version"],
@@ -100,22 +103,21 @@ def offered(names):
     return found
 
 
-def _of_apt(names):
-    """Return {offered, unseen}: the version that apt would install of the first of them, and what `unseen()` tells."""
+def _query_candidates(names):
+    """Return {offered, unseen}, as described in `observe`."""
     if not names:
         return {"offered": "", "unseen": ""}
-    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _policy(names), re.MULTILINE))
-    lacks = [name for name in names if name not in found]
-    why = ""
-    if lacks:
-        why = f"its package lists lack {', '.join(lacks)}, and a run fetches them"
+    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))
+    unlisted = [name for name in names if name not in found]
+    reason = ""
+    if unlisted:
+        reason = f"the package lists do not contain {', '.join(unlisted)}; a normal run updates them"
     elif not os.path.exists(f"{libraries.PACKAGED}/apt"):
-        why = "it has no python3-apt, which a run installs"
-    return {"offered": found.get(names[0], ""), "unseen": why}
+        reason = "python3-apt is missing; a normal run installs it"
+    return {"offered": found.get(names[0], ""), "unseen": reason}
 
 
-def _policy(names):
-    """Return what apt has to choose from of packages, as it prints it."""
+def _run_apt_policy(names):
     command = ["apt-cache", "policy", *names]
     environment = {**os.environ, "LC_ALL": "C"}
     return subprocess.run(command, capture_output=True, text=True, check=False, env=environment).stdout

@@ -1,4 +1,4 @@
-"""Files on a host: what is there, what differs, an atomic replacement."""
+"""Read, compare and atomically write managed files."""
 
 import contextlib
 import grp
@@ -10,14 +10,14 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic, folders, lock
 
-# What a module takes of a file that it writes.
+# Module options that describe a managed file.
 OPTIONS = {
     "path": {"type": "path", "required": True},
     "owner": {"type": "str", "required": True},
     "group": {"type": "str", "required": True},
     "mode": {"type": "str", "required": True},
 }
-# One of a unit: `unit` takes effect when that restarts, `manager` when systemd reads it.
+# `unit` marks a file that takes effect on a restart, `manager` one that takes effect on a daemon-reload.
 UNIT_OPTIONS = {
     **OPTIONS,
     "content": {"type": "str"},
@@ -27,7 +27,7 @@ UNIT_OPTIONS = {
     "absent": {"type": "bool", "default": False},
 }
 SECRET_OPTIONS = {**OPTIONS, "secret_content": {"type": "str", "required": True, "no_log": True}}
-# One of several, some of them secret; without content it is a folder.
+# An entry in a list of files, which may be secret. Without content, it is a directory.
 ANY_OPTIONS = {
     **OPTIONS,
     "content": {"type": "str"},
@@ -37,7 +37,7 @@ ANY_OPTIONS = {
 
 
 def revealed(wanted):
-    """Return the files with the content of each, be it secret, and the paths of those whose content is."""
+    """Return (files with `secret_content` copied to `content`, the set of secret paths)."""
     secret = {file["path"] for file in wanted if file["secret_content"] is not None}
     merged = [
         {**file, "content": file["secret_content"] if file["path"] in secret else file["content"]} for file in wanted
@@ -46,7 +46,7 @@ def revealed(wanted):
 
 
 def observe(paths):
-    """Return {path: {kind, text, owner, group, mode, mtime} or None}. Bytes that are not UTF-8 survive."""
+    """Return {path: {kind, text, owner, group, mode, mtime} or None}. Invalid UTF-8 is kept as surrogate escapes."""
     return {path: _observe(path) for path in paths}
 
 
@@ -63,20 +63,20 @@ def _observe(path):
     return {
         "kind": kind,
         "text": text,
-        "owner": _name(pwd.getpwuid, stat.st_uid),
-        "group": _name(grp.getgrgid, stat.st_gid),
+        "owner": _lookup_name(pwd.getpwuid, stat.st_uid),
+        "group": _lookup_name(grp.getgrgid, stat.st_gid),
         "mode": f"{stat.st_mode & 0o7777:04o}",
         "mtime": stat.st_mtime,
     }
 
 
 def newer(paths, than):
-    """Whether one of the files was written after that time; one of the future says nothing."""
-    there = [os.stat(path).st_mtime for path in paths if os.path.exists(path)]
-    return any(than < each <= time.time() for each in there)
+    """Return whether any file was modified after the Unix time `than`. Future timestamps are ignored."""
+    mtimes = [os.stat(path).st_mtime for path in paths if os.path.exists(path)]
+    return any(than < each <= time.time() for each in mtimes)
 
 
-def _name(lookup, number):
+def _lookup_name(lookup, number):
     try:
         return lookup(number)[0]
     except KeyError:
@@ -84,9 +84,9 @@ def _name(lookup, number):
 
 
 def differs(want, have):
-    """Return what differs between a wanted file and the observed one.
+    """Return the differences between a desired and an observed file.
 
-    A list out of missing, present (where it must be absent), content, owner, group, mode.
+    Each is one of missing, present (but must be absent), content, owner, group and mode.
     """
     if want.get("absent"):
         return ["present"] if have else []
@@ -99,13 +99,13 @@ def differs(want, have):
 
 
 def marks(have):
-    """Return {owner, group, mode, sha256} of an observed file, by which it is compared without its text."""
+    """Return {owner, group, mode, sha256} of an observed file, so that it can be compared without its content."""
     digest = hashlib.sha256((have["text"] or "").encode(errors="surrogateescape")).hexdigest()
     return {**{name: have[name] for name in ("owner", "group", "mode")}, "sha256": digest}
 
 
 def differs_by_marks(want, have):
-    """Whether a wanted file is another than the one with these marks; None is one that there is not."""
+    """Return whether a desired file differs from a fingerprint. `have` is None if the file does not exist."""
     if want.get("absent") or have is None:
         return bool(want.get("absent")) == (have is not None)
     wanted = marks({**want, "text": want.get("content")})
@@ -115,14 +115,14 @@ def differs_by_marks(want, have):
 
 
 def meaning(text):
-    """Return the lines of a text that are not blank and not comments."""
+    """Return the lines that are neither blank nor comments."""
     return [line for line in (text or "").splitlines() if line.strip() and not line.lstrip().startswith("#")]
 
 
 def write(want, modified=None):
-    """Make the file or folder so. A file is replaced by rename, so a reader sees the old one or the new one.
+    """Create, atomically replace or remove a file, or create a directory.
 
-    `modified` is the time it shall be said to be modified at, for a change that has no effect.
+    `modified` sets the mtime, so that a cosmetic change does not trigger a restart.
     """
     if want.get("absent"):
         with contextlib.suppress(FileNotFoundError):
@@ -136,19 +136,19 @@ def write(want, modified=None):
         os.chmod(path, mode)
         return
     folders.make(os.path.dirname(path))
-    about = {"mode": mode, "owner": (uid, gid), "modified": modified, "durable": True}
-    atomic.write(path, want["content"], errors="surrogateescape", **about)
+    attributes = {"mode": mode, "owner": (uid, gid), "modified": modified, "durable": True}
+    atomic.write(path, want["content"], errors="surrogateescape", **attributes)
 
 
 def write_once(want, modified=None):
-    """Make the file so, unless another instance of the machine has by now: one that is written again is newer."""
+    """Write a shared file unless another instance on the machine already has. A second write would bump its mtime."""
     with lock.alone("files"):
         if differs(want, _observe(want["path"])):
             write(want, modified)
 
 
 def as_packaged(path, text):
-    """Whether a text is the one that its package installed at this path, so that nobody would miss it."""
+    """Return whether `text` is the unmodified conffile that a package installed at `path`."""
     conffiles = subprocess.run(
         ["dpkg-query", "--show", "--showformat", "${Conffiles}\n"], capture_output=True, text=True, check=False
     ).stdout
@@ -157,7 +157,7 @@ def as_packaged(path, text):
 
 
 def diff(want, have, show=lambda text: text):
-    """Return a diff entry for --diff; `show` hides what must not be seen."""
+    """Return an entry for Ansible's --diff output. `show` masks secrets in the content."""
     before = show((have or {}).get("text") or "")
     after = "" if want.get("absent") else show(want.get("content") or "")
     marks = {key: (have or {}).get(key) for key in ("owner", "group", "mode")}

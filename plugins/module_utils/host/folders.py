@@ -1,4 +1,4 @@
-"""Folders on the way to a file: made so that they can be passed, whatever the umask of a session, and proven to be."""
+"""Create directories regardless of the umask, and check that a user can access a path."""
 
 import grp
 import os
@@ -9,10 +9,10 @@ PASSABLE = 0o755
 
 
 def make(path, mode=PASSABLE):
-    """Make a folder and those above it that are missing. The umask of a hardened session takes no right away."""
-    above = os.path.dirname(path)
-    if above and not os.path.isdir(above):
-        make(above)
+    """Create a directory with `mode` and its missing parents with 0755, ignoring the umask."""
+    parent = os.path.dirname(path)
+    if parent and not os.path.isdir(parent):
+        make(parent)
     try:
         os.mkdir(path)
     except FileExistsError:
@@ -21,44 +21,44 @@ def make(path, mode=PASSABLE):
 
 
 def closed_to(path, user):
-    """Return the first folder above a path that is there and that a user cannot pass, as part of a sentence, or ''.
+    """Return a phrase that names the first existing parent directory that `user` cannot traverse, or "".
 
-    A user who is not there yet is anybody. Rights are those of owner, group and others; a list of rights is not read.
+    A user who does not exist yet has the permissions of "other". POSIX ACLs are ignored.
     """
-    uid, groups = _account(user)
-    above = os.path.dirname(os.path.abspath(path))
-    for number in range(1, len(above.split("/")) + 1):
-        folder = "/".join(above.split("/")[:number]) or "/"
+    uid, groups = _get_uid_and_groups(user)
+    parent = os.path.dirname(os.path.abspath(path))
+    for number in range(1, len(parent.split("/")) + 1):
+        folder = "/".join(parent.split("/")[:number]) or "/"
         try:
             found = os.stat(folder)
         except OSError:
             return ""
-        if not _may(found, uid, groups, stat.S_IXUSR):
-            owner = _owner(found.st_uid)
-            return f"{folder} is {stat.S_IMODE(found.st_mode):04o} of {owner}, and {user} cannot pass it"
+        if not _has_permission(found, uid, groups, stat.S_IXUSR):
+            owner = _get_user_name(found.st_uid)
+            return f"{user} cannot traverse {folder} (mode {stat.S_IMODE(found.st_mode):04o}, owner {owner})"
     return ""
 
 
 def unreadable(path, user):
-    """Return why a user cannot read a file that is there, as part of a sentence, or ''."""
-    uid, groups = _account(user)
+    """Return a phrase that explains why `user` cannot read an existing file, or ""."""
+    uid, groups = _get_uid_and_groups(user)
     found = os.stat(path)
     text = closed_to(path, user)
-    if not text and not _may(found, uid, groups, stat.S_IRUSR):
-        text = f"it is {stat.S_IMODE(found.st_mode):04o} of {_owner(found.st_uid)}"
+    if not text and not _has_permission(found, uid, groups, stat.S_IRUSR):
+        text = f"its mode is {stat.S_IMODE(found.st_mode):04o} and its owner is {_get_user_name(found.st_uid)}"
     return text
 
 
-def _may(found, uid, groups, right):
-    """Whether a user has a right, given as that of an owner, at what os.stat() found."""
+def _has_permission(found, uid, groups, permission):
+    """Return whether a user has a permission, given as an owner bit such as S_IRUSR, on a stat result."""
     if uid == 0:
         return True
     if uid == found.st_uid:
-        return bool(found.st_mode & right)
-    return bool(found.st_mode & (right >> 3 if found.st_gid in groups else right >> 6))
+        return bool(found.st_mode & permission)
+    return bool(found.st_mode & (permission >> 3 if found.st_gid in groups else permission >> 6))
 
 
-def _account(user):
+def _get_uid_and_groups(user):
     try:
         account = pwd.getpwnam(user)
     except KeyError:
@@ -67,7 +67,7 @@ def _account(user):
     return account.pw_uid, members | {account.pw_gid}
 
 
-def _owner(uid):
+def _get_user_name(uid):
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:

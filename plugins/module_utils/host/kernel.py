@@ -1,4 +1,4 @@
-"""Kernel settings a data server needs, read and set while the machine runs. Files in /etc set them at boot."""
+"""Read and change kernel settings at run time. Files in /etc make them persistent."""
 
 import os
 
@@ -11,7 +11,7 @@ def _path(name):
 
 
 def observe(names):
-    """Return {name: value}; a setting that this kernel does not have is left out."""
+    """Return {name: value}, omitting settings that this kernel does not have."""
     found = {}
     for name in names:
         try:
@@ -25,12 +25,12 @@ def observe(names):
 
 
 def in_container():
-    """Whether the kernel belongs to another machine: pid 1 knows (systemd writes this file)."""
+    """Return whether this is a container, according to the marker files of systemd and Podman."""
     return os.path.exists("/run/systemd/container") or os.path.exists("/run/.containerenv")
 
 
 def enough(name, have, want):
-    """Whether the value will do: a queue length may be longer, `never` is stricter than `madvise`."""
+    """Return whether the current value is sufficient. A higher somaxconn is, and so is `never` for huge pages."""
     if name == _THP:
         return have in (want, "never")
     if name == "net.core.somaxconn":
@@ -39,6 +39,6 @@ def enough(name, have, want):
 
 
 def apply(name, value):
-    """Set it now."""
+    """Change a setting of the running kernel."""
     with open(_path(name), "w", encoding="utf-8") as setting:
         setting.write(str(value))

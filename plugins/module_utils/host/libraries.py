@@ -1,28 +1,28 @@
-"""Whether the Python that a module runs with has, or gets from apt, the libraries that changes need."""
+"""Check that the module's Python interpreter can import the required libraries."""
 
 import importlib.util
 import os
 import sys
 
-# Where apt's python3-* packages put a library of every version of python3, and the one that they are built for.
+# The directory of apt's python3-* packages, and the interpreter that they are built for.
 PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
 
 def lacking(names, packages):
-    """Return why libraries cannot be had here, as sentences; none where they are there, or apt's packages reach."""
-    if _is_of_the_system():
+    """Return [message] if libraries are missing and installing the apt `packages` would not help, otherwise []."""
+    if _is_system_python():
         return []
     missing = [name for name in names if importlib.util.find_spec(name) is None]
     if not missing:
         return []
     return [
         "[HOST_PYTHON_LIBRARY_MISSING] ansible_python_interpreter: "
-        f"{sys.executable} cannot import {' and '.join(missing)}, and what apt installs "
-        f"({', '.join(packages)}) does not reach it; write {SYSTEM}, or install {' and '.join(missing)} there"
+        f"{sys.executable} cannot import {' and '.join(missing)} and does not use the apt packages "
+        f"({', '.join(packages)}); set it to {SYSTEM}, or install {' and '.join(missing)} for that interpreter"
     ]
 
 
-def _is_of_the_system():
-    """Whether this is the Python that apt's packages are for. One of another version cannot load what is compiled."""
+def _is_system_python():
+    """Return whether this interpreter can use apt's packages. Compiled extensions require the same version."""
     own = f"python{sys.version_info[0]}.{sys.version_info[1]}"
     return PACKAGED in sys.path and os.path.basename(os.path.realpath(SYSTEM)) == own

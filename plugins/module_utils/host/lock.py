@@ -1,4 +1,4 @@
-"""What is done for one instance of a machine at a time, as all of them share files."""
+"""Serialize changes to files that the instances on a machine share."""
 
 import contextlib
 import fcntl
@@ -11,10 +11,10 @@ TIMEOUT_SECONDS = 600
 
 
 @contextlib.contextmanager
-def alone(what):
-    """Let others who do this wait, until the block ends. Raises TimeoutError."""
+def alone(lock_name):
+    """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
     folders.make(systemd.STAMPS)
-    with open(os.path.join(systemd.STAMPS, f"{what}.lock"), "w", encoding="ascii") as file:
+    with open(os.path.join(systemd.STAMPS, f"{lock_name}.lock"), "w", encoding="ascii") as file:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while True:
             with contextlib.suppress(BlockingIOError):

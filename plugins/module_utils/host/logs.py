@@ -1,4 +1,4 @@
-"""What programs print and what services have logged last, without secrets. Reads only."""
+"""Read command output and log excerpts."""
 
 import os
 import subprocess
@@ -10,7 +10,7 @@ LINES = 8
 
 
 def run(*words, seconds=SECONDS):
-    """Return what a command prints, '' where it fails or takes too long."""
+    """Return a command's standard output, or "" if it cannot be started or times out."""
     try:
         done = subprocess.run(
             words,
@@ -27,7 +27,7 @@ def run(*words, seconds=SECONDS):
 
 
 def tail(path, size=4096):
-    """Return the end of a file."""
+    """Return the last `size` bytes of a file as text, or "" if it is unreadable."""
     try:
         with open(path, "rb") as file:
             file.seek(0, os.SEEK_END)
@@ -38,6 +38,6 @@ def tail(path, size=4096):
 
 
 def last(text):
-    """Return the last lines, what may be a secret in them hidden."""
+    """Return the last non-blank lines, truncated and with secrets masked."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     return [secrets.masked(line)[:300] for line in lines[-LINES:]]

@@ -1,4 +1,4 @@
-"""What this machine takes host names for. Asks its resolver, and changes nothing."""
+"""Resolve host names with this machine's resolver."""
 
 import socket
 import threading
@@ -8,27 +8,27 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
 
 HOSTS = "/etc/hosts"
 SECONDS = 3
-SLOW = f"no answer within {SECONDS} s"
+SLOW = f"no response within {SECONDS} s"
 
 
 def resolve(names, seconds=SECONDS):
-    """Return {name: {addresses, why, in_hosts}}; `addresses` in the order in which a program would try them.
+    """Resolve names concurrently, waiting at most `seconds`. Return {name: {addresses, why, in_hosts}}.
 
-    `why` says why there are none, `in_hosts` whether /etc/hosts has the name. All are asked at once, and none is waited
-    for longer than so many seconds.
+    `addresses` is in the resolver's order, `why` is the error if there are none, and `in_hosts` is true for names in
+    /etc/hosts.
     """
     answers = {}
 
     def resolve_one(name):
         answers[name] = _resolve(name)
 
-    # a thread that hangs must not keep the process from ending, as those of a pool would
+    # Unlike a thread pool, daemon threads do not block the exit of the process if they hang.
     threads = [threading.Thread(target=resolve_one, args=(name,), daemon=True) for name in dict.fromkeys(names)]
     for thread in threads:
         thread.start()
-    until = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
     for thread in threads:
-        thread.join(max(0, until - time.monotonic()))
+        thread.join(max(0, deadline - time.monotonic()))
     listed = in_hosts() if names else set()
     found = {name: answers.get(name, {"addresses": [], "why": SLOW}) for name in dict.fromkeys(names)}
     return {name: {**answer, "in_hosts": name_key(name) in listed} for name, answer in found.items()}
@@ -43,7 +43,7 @@ def _resolve(name):
 
 
 def in_hosts():
-    """Return the names of /etc/hosts."""
+    """Return the normalized host names in /etc/hosts."""
     try:
         with open(HOSTS, encoding="utf-8", errors="replace") as file:
             return {name_key(word) for line in file for word in line.partition("#")[0].split()[1:]}

@@ -1,11 +1,11 @@
-"""Packages that are installed. It imports nothing of the toolkit: programs on hosts have it beside them."""
+"""Query installed packages. This module is also installed on hosts, so it must not import from the collection."""
 
 import subprocess
 
 
 def installed(names):
-    """Return {name: {version, hold}} of those that are installed."""
-    shown = subprocess.run(
+    """Return {name: {version, hold}} for the given packages, omitting any that are not installed."""
+    output = subprocess.run(
         [
             "dpkg-query",
             "--show",
@@ -17,7 +17,7 @@ def installed(names):
         text=True,
         check=False,
     ).stdout
-    rows = [line.split("\t") for line in shown.splitlines()]
+    rows = [line.split("\t") for line in output.splitlines()]
     return {
         name: {"version": version, "hold": wanted == "hold"}
         for name, version, wanted, status in rows

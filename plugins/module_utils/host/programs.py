@@ -1,4 +1,4 @@
-"""The programs of backups that a module has work for it: they alone have the secrets of the repository."""
+"""Run backup jobs from a module through their systemd units, which alone have the repository's credentials."""
 
 import contextlib
 import json
@@ -10,59 +10,59 @@ import uuid
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
-# What must stay free beside a copy, in bytes.
+# Bytes that must remain free after a copy.
 SPARE = 256 << 20
-# As long as systemd gives a unit to end.
+# Covers systemd's timeout for stopping a unit.
 ENDS_SECONDS = 100
 
 
 class Programs:
-    """The units of the backups of a server: `unit` is their name without the verb, `state` their folder.
+    """The backup jobs of one server.
 
-    `playbook` is the one that installs them.
+    `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
     """
 
     def __init__(self, unit, state, playbook="redis_backup.yml"):
         self._unit, self.state, self._playbook = unit, state, playbook
 
     def run(self, verb, request=None):
-        """Run a verb and return its result; raises Refused with its sentence where it fails."""
+        """Run an operation and return its JSON result. Raises Refused with the job's message if it fails."""
         if not os.path.isdir(self.state):
-            raise Refused(f"[BACKUP_NOT_INSTALLED] there is no {self.state}; run playbooks/{self._playbook} first")
+            raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
         while True:
-            mine, found = self._once(verb, request)
-            if mine:
-                return found
+            is_own_result, result = self._once(verb, request)
+            if is_own_result:
+                return result
 
     def _once(self, verb, request):
-        """Return (whether this was answered, the result): a unit may still run for a module that was killed."""
-        self._remove(f"{verb}.json")  # that of an earlier run
-        number = uuid.uuid4().hex
-        self.lay("request.json", json.dumps({**request, "id": number} if request else {}).encode())
-        unit, why = f"{self._unit}@{verb}.service", ""
+        """Return (whether the result is for this request, result). The unit may still be serving a killed module."""
+        self._remove(f"{verb}.json")  # The previous result.
+        request_id = uuid.uuid4().hex
+        self.lay("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
+        unit, failure = f"{self._unit}@{verb}.service", ""
         self._wait_ended(unit)
         try:
             systemd.do("start", unit, seconds=None)
         except RuntimeError as error:
-            why = str(error)
+            failure = str(error)
         finally:
-            # it may have secrets, and a program that did not begin has left it
+            # The request may contain secrets, and remains if the job did not start.
             self._remove("request.json")
-        found = self._result(verb)
-        answers = found.get("asked", number) if found and request else number
-        # one that failed before it read the request has told nobody's number
-        if answers != number and (answers or found["ok"]):
-            return False, found
-        if found and not found["ok"]:
-            raise Refused(found["text"])
-        if why or not found:
-            raise Refused(why or f"[BACKUP_JOB_NO_RESULT] {unit} left no result; see journalctl -u {unit}")
-        return True, found
+        result = self._result(verb)
+        result_id = result.get("asked", request_id) if result and request else request_id
+        # A job that failed before it read the request reports no request ID.
+        if result_id != request_id and (result_id or result["ok"]):
+            return False, result
+        if result and not result["ok"]:
+            raise Refused(result["text"])
+        if failure or not result:
+            raise Refused(failure or f"[BACKUP_JOB_NO_RESULT] {unit} produced no result; see journalctl -u {unit}")
+        return True, result
 
     def _wait_ended(self, unit):
-        """Wait until a unit that was killed has ended: it could not be started meanwhile."""
-        until = time.monotonic() + ENDS_SECONDS
-        while systemd.observe(unit)["active"] == "deactivating" and time.monotonic() < until:
+        """Wait while the unit is stopping, because it cannot be started until then."""
+        deadline = time.monotonic() + ENDS_SECONDS
+        while systemd.observe(unit)["active"] == "deactivating" and time.monotonic() < deadline:
             time.sleep(0.2)
 
     def _result(self, verb):
@@ -77,14 +77,14 @@ class Programs:
             os.unlink(os.path.join(self.state, name))
 
     def lay(self, name, content):
-        """Leave a text for a program, readable by it alone."""
+        """Write bytes to a file in the state directory that only the job's user can read."""
         with self._written(name) as file:
             file.write(content)
 
     def copy(self, path, name):
-        """Leave a copy of a file for a program; raises Refused where it would not fit."""
+        """Copy a file into the state directory. Raises Refused if there is not enough space."""
         if shutil.disk_usage(self.state).free < os.path.getsize(path) + SPARE:
-            raise Refused(f"[BACKUP_NO_SPACE] {self.state} has no room for a copy of {path}")
+            raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
         with open(path, "rb") as source, self._written(name) as file:
             shutil.copyfileobj(source, file)
 

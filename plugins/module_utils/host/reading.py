@@ -1,8 +1,8 @@
-"""Text of a file that may be gone, or closed, by the time that it is read."""
+"""Read files that may be missing or inaccessible."""
 
 
 def text_of(path):
-    """Return the text of a file, '' where there is none to be had."""
+    """Return a file's content, or "" if it cannot be read."""
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read()

@@ -1,4 +1,4 @@
-"""The start of a server that tells in a log of its own why it does not start; systemd knows no more than that."""
+"""Start a server that reports startup errors in its own log file instead of the journal."""
 
 import os
 
@@ -6,12 +6,12 @@ from ansible_collections.cistern.core.plugins.module_utils.host import logs, sys
 
 
 def run(verb, unit, log="", **timeout):
-    """Start or restart a unit; RuntimeError with what systemd says and what its log got since, secrets hidden."""
+    """Start or restart a unit. Raises RuntimeError with systemd's error and the new log lines, secrets masked."""
     before = _size(log)
     try:
         systemd.do(verb, unit, **timeout)
     except RuntimeError as error:
-        raise type(error)("\n".join([str(error), *_since(log, before)])) from error
+        raise type(error)("\n".join([str(error), *_read_new_lines(log, before)])) from error
 
 
 def _size(log):
@@ -21,8 +21,8 @@ def _size(log):
         return 0
 
 
-def _since(log, before):
-    """Return the last lines that a log got since it had this size; all of it where it is a new one."""
+def _read_new_lines(log, before):
+    """Return the last lines written after the log had `before` bytes. A smaller log counts as rotated."""
     written = _size(log) - before
     if written < 0:
         written += before

@@ -1,4 +1,4 @@
-"""One step about a unit or one of its files."""
+"""Apply one step of a plan for systemd units and their files."""
 
 import os
 import subprocess
@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.contract import
 
 
 def apply(step: Step):
-    """Take one step. Raises RuntimeError with what a program says."""
+    """Apply a step. Raises RuntimeError with the error output of a failed command."""
     try:
         _apply(step)
     except (KeyError, subprocess.SubprocessError) as error:

@@ -1,4 +1,4 @@
-"""What is wanted of units, what there is, and what is done about it."""
+"""Types for the desired state, the observed state and the steps of the systemd_units module."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ class Want(typing.TypedDict):
 
 class State(UnitOfAnyKind):
     reloaded: float
-    # whether it ends over and over, and does not answer: in between it is active, as one that is well
+    # The unit is in a crash loop and does not respond, although systemd reports it as active between crashes.
     ends: bool
-    # whether what it made is there
+    # The unit's `intact` command succeeds.
     intact: bool
 
 
@@ -49,9 +49,9 @@ class Have(typing.TypedDict):
     files: dict[str, FoundFile | None]
     users: list[str]
     units: dict[str, State]
-    # paths that are there and that `sweep` means
+    # Existing paths that match `sweep`.
     swept: list[str]
-    # before the first run: where files of somebody else are set aside
+    # {path: backup path} for unmanaged files that exist before the first run.
     aside: dict[str, str]
 
 

@@ -1,4 +1,4 @@
-"""Whether units, their files and their users are what the inventory says. Reads only."""
+"""Detect drift in systemd units, their files and their users."""
 
 import os
 
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.units.plan import pla
 
 
 def drift(params):
-    """Return {differs, notes, health}; what is in the way, and packages that are missing, count as differences."""
+    """Return {differs, notes, health}. Resource conflicts and missing packages count as drift."""
     want, _secret = wanted(params)
     if judge.problems(want["claims"], claims.observe(want["claims"])) or facts.missing(want["packages"]):
         return {"differs": True, "notes": []}

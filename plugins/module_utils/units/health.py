@@ -1,4 +1,4 @@
-"""What has failed of units that run by themselves: a service that a timer starts ends unseen. Reads only."""
+"""Report failed units, including services that timers start."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
@@ -7,15 +7,15 @@ LINES = 3
 
 
 def sentences(want: Want) -> list[str]:
-    """Return a sentence for each unit that has failed, with its last words; `want` is that of systemd_units."""
-    names = [name for unit in want["units"] if not unit["absent"] for name in _services(unit["name"])]
+    """Return a message with the last journal lines for each failed unit."""
+    names = [name for unit in want["units"] if not unit["absent"] for name in _expand_timer(unit["name"])]
     return [
-        f"[UNIT_FAILED] {name} has failed; its last words: {' | '.join(systemd.last_words(name).splitlines()[-LINES:])}"
+        f"[UNIT_FAILED] {name} has failed; journal: {' | '.join(systemd.last_words(name).splitlines()[-LINES:])}"
         for name, state in systemd.observe_all(names).items()
         if state["active"] == "failed"
     ]
 
 
-def _services(name):
-    """Return the units whose failure counts: that of a timer is that of the service which it starts."""
+def _expand_timer(name):
+    """Return the unit and, for a timer, the service that it starts."""
     return [name] if not name.endswith(".timer") else [name, name[: -len(".timer")] + ".service"]

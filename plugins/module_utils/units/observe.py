@@ -1,4 +1,4 @@
-"""What there is of units, their files and their users on a machine. Reads only."""
+"""Observe systemd units, their files and their users."""
 
 import glob
 import itertools
@@ -19,24 +19,24 @@ def observe(want: Want) -> Have:
     named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
     paths += [path for each in named for path in (glob.glob(each) if "*" in each else [each])]
     is_ours = not want["mark"] or os.path.exists(want["mark"])
-    # what is swept is read only where it may be somebody else's: what a family is filled from is large
+    # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
     found = files.observe(list(dict.fromkeys(paths + ([] if is_ours else swept))))
     intact = {unit["name"]: _is_intact(unit) for unit in want["units"]}
     ready = {unit["name"]: unit["ready"] for unit in want["units"] if unit["ready"]}
     return {
         "files": found,
-        "users": [user for user in want["users"] if _exists(user)],
+        "users": [user for user in want["users"] if _has_user(user)],
         "units": {
             name: {
                 **state,
                 "reloaded": systemd.last_read(name),
                 "intact": intact.get(name, True),
-                "ends": _ends(state, ready.get(name)),
+                "ends": _is_crash_looping(state, ready.get(name)),
             }
             for name, state in systemd.units_of_any_kind(names).items()
         },
         "swept": swept,
-        "aside": {} if is_ours else {path: _aside(path) for path, file in found.items() if _is_theirs(path, file)},
+        "aside": {} if is_ours else {path: _choose_backup_path(path) for path, file in found.items() if _is_unmanaged(path, file)},
     }
 
 
@@ -50,21 +50,21 @@ def _is_intact(unit):
     return True
 
 
-def _ends(state, address):
+def _is_crash_looping(state, address):
     return bool(state["restarts"] and address and not readiness.answers(address))
 
 
-def _is_theirs(path, file):
+def _is_unmanaged(path, file):
     return bool(file) and file["kind"] == "file" and not files.as_packaged(path, file["text"])
 
 
-def _aside(path):
-    """Return where a file is set aside; what was set aside before is not replaced."""
+def _choose_backup_path(path):
+    """Return an unused backup path for a file."""
     names = itertools.chain([path + KEPT], (f"{path}{KEPT}-{number}" for number in itertools.count(2)))
     return next(name for name in names if not os.path.lexists(name))
 
 
-def _exists(user):
+def _has_user(user):
     try:
         return bool(pwd.getpwnam(user))
     except KeyError:

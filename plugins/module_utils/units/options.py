@@ -1,4 +1,4 @@
-"""What a module takes of units, their files and their users."""
+"""Argument specification of the systemd_units module."""
 
 import typing
 
@@ -32,6 +32,6 @@ UNITS = {
 
 
 def wanted(params) -> tuple[Want, set[str]]:
-    """Return what is wanted, and the paths whose text is secret."""
+    """Return (desired state, paths with secret content)."""
     merged, secret = files.revealed(params["files"])
     return typing.cast("Want", {**params, "files": merged}), secret

@@ -1,4 +1,4 @@
-"""Whether a unit that was started answers: it itself, and not another program that has its port."""
+"""Wait until a started unit responds over HTTP, and verify that the response is not from another program."""
 
 import http.client
 import time
@@ -7,12 +7,13 @@ import urllib.request
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 
 SECONDS = 60
-# A program that does not get its port has ended long before. Whose a socket is, root may not ask in every container.
-STAYS = 0.5
+# Seconds that the unit must stay up; a program that cannot bind its port exits much sooner. The socket's owner is not
+# checked, because root cannot see it in every container.
+STABLE_SECONDS = 0.5
 
 
 def answers(address):
-    """Whether something answers at an address of http now."""
+    """Return whether an HTTP request to the URL succeeds."""
     try:
         _read(address)
     except (OSError, http.client.HTTPException):
@@ -21,30 +22,30 @@ def answers(address):
 
 
 def _read(address):
-    # a proxy in the host's environment is not asked for the host itself
+    # Ignore proxies in the environment.
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with opener.open(address, timeout=5) as answer:
-        answer.read()
+    with opener.open(address, timeout=5) as response:
+        response.read()
 
 
 def wait(unit, address):
-    """Wait until the unit answers at an address of http; RuntimeError with its last words where it does not."""
-    until = time.monotonic() + SECONDS
+    """Wait until the unit responds at an HTTP URL. Raises RuntimeError with its last journal lines."""
+    deadline = time.monotonic() + SECONDS
     while True:
         try:
             _read(address)
-            if _stays(unit):
+            if _is_stable(unit):
                 return
-            message = f"[UNIT_PORT_CONFLICT] another program answers at {address}"
+            message = f"[UNIT_PORT_CONFLICT] another program responds at {address}"
         except (OSError, http.client.HTTPException) as error:
-            message = f"[UNIT_NOT_READY] {address} says: {error}"
-        if systemd.observe(unit)["active"] == "failed" or time.monotonic() > until:
+            message = f"[UNIT_NOT_READY] the request to {address} failed: {error}"
+        if systemd.observe(unit)["active"] == "failed" or time.monotonic() > deadline:
             raise RuntimeError(f"{message}\n{systemd.last_words(unit)}")
         time.sleep(0.1)
 
 
-def _stays(unit):
+def _is_stable(unit):
     before = systemd.observe(unit)
-    time.sleep(STAYS)
+    time.sleep(STABLE_SECONDS)
     now = systemd.observe(unit)
     return now["active"] == "active" and now["pid"] == before["pid"]

@@ -1,4 +1,4 @@
-"""Candidates: files are validated by the program that reads them before they replace anything."""
+"""Validate candidate files with the program that reads them, before they replace the current files."""
 
 import os
 import re
@@ -9,21 +9,21 @@ import tempfile
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step, Want
 
-# In a check's command, the folder below which the candidates lie.
+# Placeholder in a check's command for the directory that contains the candidate files.
 ROOT = "{root}"
 
 
 def due(want: Want, steps: list[Step]):
-    """Return the checks that are about a file that is written, or that a unit reads anew."""
+    """Return the checks that cover a file that the steps write, or that an affected unit reads."""
     read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
     paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
     return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]
 
 
 def validate(checks, wanted, may_be_missing):
-    """Validate the wanted files by their programs, laid out below a folder of root's as they will lie on the host.
+    """Run each check on the desired files, staged under a private temporary root. Raises Refused.
 
-    A program that is not installed yet is passed over where it `may_be_missing`. Raises Refused.
+    With `may_be_missing`, checks whose program is not installed are skipped.
     """
     for check in checks:
         if may_be_missing and not shutil.which(check["command"][0]):
@@ -32,13 +32,13 @@ def validate(checks, wanted, may_be_missing):
         try:
             for file in wanted:
                 if file["path"].startswith(tuple(check["files"])) and not file["absent"]:
-                    _lay(root + file["path"], file["content"])
+                    _stage_file(root + file["path"], file["content"])
             _run([word.replace(ROOT, root) for word in check["command"]], root)
         finally:
             shutil.rmtree(root)
 
 
-def _lay(path, content):
+def _stage_file(path, content):
     os.makedirs(os.path.dirname(path) if content is not None else path, exist_ok=True)
     if content is not None:
         with open(path, "w", encoding="utf-8") as file:
@@ -47,13 +47,13 @@ def _lay(path, content):
 
 def _run(command, root):
     try:
-        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
+        process = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired as error:
         raise Refused(f"[FILE_VALIDATION_FAILED] {command[0]} did not finish in {COMMAND_TIMEOUT_SECONDS} s") from error
     except FileNotFoundError as error:
         raise Refused(f"[FILE_VALIDATOR_MISSING] {command[0]} is not installed") from error
-    if done.returncode:
-        lines = [line.strip() for line in (done.stdout + done.stderr).splitlines() if "SUCCESS" not in line]
-        # what a parser quotes may be a secret
+    if process.returncode:
+        lines = [line.strip() for line in (process.stdout + process.stderr).splitlines() if "SUCCESS" not in line]
+        # Quoted text in a parser's error may be a secret.
         message = re.sub(r"`[^`]*`|\"[^\"]*\"", "(hidden)", " ".join(filter(None, lines)).replace(root, ""))
-        raise Refused(f"[FILE_VALIDATION_FAILED] {' '.join(command[:-1]).replace(root, '')} says: {message}")
+        raise Refused(f"[FILE_VALIDATION_FAILED] {' '.join(command[:-1]).replace(root, '')} failed: {message}")

@@ -1,7 +1,6 @@
-"""What a report says of a cache, judged: the guide's answers to trouble, each with its evidence and what to do. Pure.
+"""Derive recommendations from a cache report, following the troubleshooting section of the Redis setup guide.
 
-A finding is {id, severity, title, evidence, do}; `severity` is high, medium or low. What the keys say is in
-cache_advice_keys.
+A finding is {id, severity, title, evidence, do}, with the severity high, medium or low. advice_keys.py covers the keys.
 """
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import advice_keys as cache_advice_keys
@@ -10,17 +9,17 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting impo
 THRESHOLDS = {
     "memory_share": 0.9,  # of maxmemory
     "hit_rate": 0.8,
-    "lookups": 1000,  # fewer say nothing of a hit rate
+    "lookups": 1000,  # minimum for evaluating the hit rate
     "fragmentation": 1.5,
-    "fragmentation_bytes": 64 << 20,  # below, the ratio says nothing
-    "slow_seconds": 3600,  # how old an entry of the slow log may be
+    "fragmentation_bytes": 64 << 20,  # minimum for evaluating the fragmentation ratio
+    "slow_seconds": 3600,  # maximum age of slow log entries
     "ping_usec": 1000,
     "cpu_share": 0.8,
     "clients_share": 0.8,  # of maxclients
-    "connections_share": 0.1,  # new connections for each command
+    "connections_share": 0.1,  # new connections per command
     "connections": 100,
     "clients_memory_share": 0.2,  # of the memory in use
-    "drops_share": 0.5,  # keys dropped for each that is written
+    "drops_share": 0.5,  # deletions per write
     "drops": 1000,
     "fork_usec": 100_000,
     **cache_advice_keys.THRESHOLDS,
@@ -29,13 +28,13 @@ ORDER = ("high", "medium", "low")
 
 
 def advise(report, thresholds=None):
-    """Return the findings, the most important first."""
+    """Return the findings, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
     found = [*cache_advice_keys.findings(report, limits)]
     for host, facts in report["instances"].items():
         if facts.get("version"):
-            for judge in (memory, fragmentation, slow, misses, invalidation, connections, persistence):
-                found += [{**finding, "host": host} for finding in judge(host, facts, limits)]
+            for check in (memory, fragmentation, slow, misses, invalidation, connections, persistence):
+                found += [{**finding, "host": host} for finding in check(host, facts, limits)]
     return sorted(found, key=lambda finding: ORDER.index(finding["severity"]))
 
 
@@ -50,45 +49,45 @@ def memory(host, facts, limits):
             "memory_unlimited",
             "high",
             f"{host} has no memory limit",
-            [f"maxmemory is 0, {size(used)} are in use"],
+            [f"maxmemory is 0, and {size(used)} are in use"],
             ["Set maxmemory in redis_config, so that the machine does not run out of memory."],
         )
         return
     evidence = [f"{size(used)} of {size(limit)} are in use ({share(used, limit)}), policy {facts['policy']}"]
     evicted = facts["interval"]["evicted"]
     if evicted or facts["evicted"]:
-        lately = f", {count(evicted)} of them in the last {facts['interval']['seconds']} s"
-        evidence.append(f"{plural(facts['evicted'], 'key')} evicted since the start{lately}")
-    refuses = facts["policy"] == "noeviction"
+        recent_evictions = f", {count(evicted)} of them in the last {facts['interval']['seconds']} s"
+        evidence.append(f"{plural(facts['evicted'], 'key')} evicted since startup{recent_evictions}")
+    rejects_writes = facts["policy"] == "noeviction"
     if used >= limits["memory_share"] * limit:
         do = [
-            "Raise maxmemory in redis_config, where the machine has the memory.",
-            "Shorten the times to live of the families that hold most of it (cache_ttls).",
-            "Look at the keys that are too many: without a time to live, of no family, big ones.",
+            "Raise maxmemory in redis_config, if the machine has enough memory.",
+            "Shorten the TTLs of the families that use the most memory (cache_ttls).",
+            "Review keys without a TTL, keys outside any family, and large keys.",
         ]
-        if refuses:
-            do.insert(0, "Set maxmemory-policy to allkeys-lru: at the limit, writes fail now.")
-        title = f"{host} is near its memory limit" + (", and writes will fail" if refuses else "")
-        yield finding("memory_near_limit", "high" if refuses or evicted else "medium", title, evidence, do)
-    elif refuses:
-        do = ["Set maxmemory-policy to allkeys-lru in redis_group_config: a cache makes room for what is new."]
-        yield finding("memory_policy", "medium", f"{host} refuses writes when its memory is full", evidence, do)
+        if rejects_writes:
+            do.insert(0, "Set maxmemory-policy to allkeys-lru. With noeviction, writes fail at the limit.")
+        title = f"{host} is near its memory limit" + (", and writes will fail" if rejects_writes else "")
+        yield finding("memory_near_limit", "high" if rejects_writes or evicted else "medium", title, evidence, do)
+    elif rejects_writes:
+        do = ["Set maxmemory-policy to allkeys-lru in redis_group_config, so that old keys are evicted."]
+        yield finding("memory_policy", "medium", f"{host} rejects writes when its memory is full", evidence, do)
 
 
 def fragmentation(host, facts, limits):
     ratio, used, rss = float(facts["fragmentation"] or 0), facts["used_memory"], facts["rss"]
     if used < limits["fragmentation_bytes"]:
         return
-    evidence = [f"{size(used)} are in use, the process has {size(rss)} (ratio {ratio:.2f})"]
+    evidence = [f"{size(used)} are in use, and the resident size is {size(rss)} (ratio {ratio:.2f})"]
     if ratio > limits["fragmentation"]:
         do = [
-            "Set activedefrag: true in redis_config, where the server was built with jemalloc.",
-            "A peak that is long over leaves this too; a rolling restart (playbooks/redis_restart.yml) gives it back.",
+            "Set activedefrag: true in redis_config, if the server was built with jemalloc.",
+            "A past memory peak has the same effect. A rolling restart (playbooks/redis_restart.yml) frees the memory.",
         ]
-        yield finding("fragmentation", "low", f"Memory of {host} is fragmented", evidence, do)
+        yield finding("fragmentation", "low", f"Memory on {host} is fragmented", evidence, do)
     elif 0 < ratio < 0.9:
-        do = ["Free memory on the machine, or lower maxmemory: what is swapped out is slow."]
-        yield finding("swapped", "high", f"Memory of {host} is swapped out", evidence, do)
+        do = ["Free memory on the machine, or lower maxmemory. Swapping makes Redis slow."]
+        yield finding("swapped", "high", f"Memory on {host} is swapped out", evidence, do)
 
 
 def slow(host, facts, limits):
@@ -98,57 +97,57 @@ def slow(host, facts, limits):
     for each in sorted(recent, key=lambda each: -each["usec"])[:3]:
         evidence.append(f"{each['command']} took {usec(each['usec'])}")
     if recent:
-        do.append("Ask for less at once: pages of a list, HSCAN for a hash, SCAN for keys. Serialise smaller values.")
+        do.append("Request less data per command: paginate lists, use HSCAN and SCAN, and store smaller values.")
     if latency["ping_usec"] > limits["ping_usec"]:
-        evidence.append(f"a PING on the machine itself takes {usec(latency['ping_usec'])}")
-        do.append("See what else the machine's processors do (top), and whether the server is alone on them.")
+        evidence.append(f"a local PING takes {usec(latency['ping_usec'])}")
+        do.append("Check with top whether other processes compete for the CPU.")
     if facts["interval"]["cpu_share"] > limits["cpu_share"]:
-        evidence.append(f"the server uses {share(facts['interval']['cpu_share'], 1)} of a processor")
-        do.append("Read from replicas, or split the families over two deployments: a server uses one processor.")
+        evidence.append(f"the server uses {share(facts['interval']['cpu_share'], 1)} of a CPU core")
+        do.append("Read from replicas, or split the families across two deployments. Redis runs commands on one core.")
     for each in latency["events"]:
         if facts["at"] - each["at"] <= limits["slow_seconds"]:
             evidence.append(f"latency event {each['event']}: {each['latest_ms']} ms, at most {each['longest_ms']} ms")
-            do.append("LATENCY DOCTOR says what causes such events; its text is in the JSON of this report.")
+            do.append("For the causes, see the LATENCY DOCTOR output in the JSON version of this report.")
     if evidence:
-        do.append("Measure the network from a client: redis-cli --latency -h ADDRESS.")
+        do.append("Measure the network latency from a client: redis-cli --latency -h ADDRESS.")
         yield finding("slow", "medium", f"Operations on {host} are slow", evidence, list(dict.fromkeys(do)))
 
 
 def misses(host, facts, limits):
     interval = facts["interval"]
-    lately = interval["hits"] + interval["misses"] >= limits["lookups"]
-    seen = interval if lately else facts
-    hits, missed = seen["hits"], seen["misses"]
-    if hits + missed < limits["lookups"] or seen["hit_rate"] >= limits["hit_rate"]:
+    has_recent_lookups = interval["hits"] + interval["misses"] >= limits["lookups"]
+    sample = interval if has_recent_lookups else facts
+    hits, missed = sample["hits"], sample["misses"]
+    if hits + missed < limits["lookups"] or sample["hit_rate"] >= limits["hit_rate"]:
         return
-    when = f"in {interval['seconds']} s" if lately else "since the start"
-    evidence = [f"{share(hits, hits + missed)} of {count(hits + missed)} lookups {when} found their key"]
+    when = f"in {interval['seconds']} s" if has_recent_lookups else "since startup"
+    evidence = [f"{share(hits, hits + missed)} of {count(hits + missed)} lookups {when} were hits"]
     do = []
-    if seen["evicted"]:
-        few = "the cache is too small for what is asked of it"
-        evidence.append(f"{plural(seen['evicted'], 'key')} were evicted: {few}")
-        do.append("Raise maxmemory, or let less into the cache.")
-    if seen["expired"] > missed / 2:
-        evidence.append(f"{plural(seen['expired'], 'key')} expired meanwhile, most misses may be of these")
-        do.append("Lengthen the times to live of the families that are asked for (cache_ttls).")
+    if sample["evicted"]:
+        cause = "the cache is too small for the working set"
+        evidence.append(f"{plural(sample['evicted'], 'key')} were evicted: {cause}")
+        do.append("Raise maxmemory, or cache less data.")
+    if sample["expired"] > missed / 2:
+        evidence.append(f"{plural(sample['expired'], 'key')} expired in that period, which may explain most misses")
+        do.append("Increase the TTLs of frequently read families (cache_ttls).")
     do += [
-        "See what events drop: rules of invalidated_by that are wider than they have to be.",
-        "See what is asked for: keys that nobody ever writes are missed each time.",
-        "Let families be warmed (docs/cache.md), so that a restart does not begin with misses.",
+        "Check whether invalidated_by rules delete more keys than necessary.",
+        "Check whether the application reads keys that it never writes.",
+        "Configure cache warming (docs/cache.md), so that the cache is not cold after a restart.",
     ]
-    yield finding("misses", "medium", f"Many lookups on {host} find nothing", evidence, do)
+    yield finding("misses", "medium", f"The hit rate on {host} is low", evidence, do)
 
 
 def invalidation(host, facts, limits):
     calls = {name: each["calls"] for name, each in facts["by_command"].items()}
     by_keys = calls.get("keys", 0)
     if by_keys:
-        took = facts["by_command"]["keys"]["usec"] / by_keys
+        mean_usec = facts["by_command"]["keys"]["usec"] / by_keys
         yield finding(
             "keys_command",
             "high",
-            f"{host} is asked with KEYS",
-            [f"KEYS was called {plural(by_keys, 'time')}; each held everybody up for {usec(took)}"],
+            f"Clients run KEYS on {host}",
+            [f"KEYS was called {plural(by_keys, 'time')}; each call blocked all clients for {usec(mean_usec)}"],
             ["Use SCAN in the application; invalidate by pattern with playbooks/cache_invalidate.yml."],
         )
     flushes = calls.get("flushdb", 0) + calls.get("flushall", 0)
@@ -156,42 +155,42 @@ def invalidation(host, facts, limits):
         yield finding(
             "flushes",
             "low",
-            f"{host} was emptied",
-            [f"FLUSHDB or FLUSHALL was called {plural(flushes, 'time')} since the start"],
-            ["Drop a family or what an event makes stale instead: playbooks/cache_invalidate.yml."],
+            f"{host} was flushed",
+            [f"FLUSHDB or FLUSHALL was called {plural(flushes, 'time')} since startup"],
+            ["Invalidate by family or event instead, with playbooks/cache_invalidate.yml."],
         )
     written = sum(calls.get(name, 0) for name in ("set", "setex", "psetex"))
     dropped = calls.get("del", 0) + calls.get("unlink", 0)
     if facts["role"] == "primary" and dropped >= limits["drops"] and dropped > limits["drops_share"] * written:
-        evidence = [f"{plural(dropped, 'call')} of DEL and UNLINK for {plural(written, 'call')} of SET since the start"]
+        evidence = [f"{plural(dropped, 'call')} of DEL and UNLINK for {plural(written, 'call')} of SET since startup"]
         do = [
-            "See whether events drop more than they change: rules of invalidated_by in cache_families.",
-            "Write the new value where it is known, in place of dropping the old one.",
+            "Check whether the invalidated_by rules in cache_families delete more keys than necessary.",
+            "If the new value is known, write it instead of deleting the old one.",
         ]
-        yield finding("invalidation", "medium", f"Much of what is written to {host} is dropped again", evidence, do)
+        yield finding("invalidation", "medium", f"Many keys written to {host} are soon deleted", evidence, do)
 
 
 def connections(host, facts, limits):
-    interval, clients, most = facts["interval"], facts["clients"], facts["maxclients"] or 0
+    interval, clients, max_clients = facts["interval"], facts["clients"], facts["maxclients"] or 0
     evidence, do, severity = [], [], "medium"
     if interval["rejected"]:
         severity = "high"
     if facts["rejected"]:
         refused = plural(facts["rejected"], "connection")
-        evidence.append(f"{refused} refused since the start, {interval['rejected']} just now")
-        do.append("Raise maxclients in redis_config, and lower REDIS_MAX_CONNECTIONS times the number of processes.")
-    if most and clients > limits["clients_share"] * most:
-        evidence.append(f"{count(clients)} of {count(most)} connections are open")
-        do.append("Count the processes of the application: each has a pool of REDIS_MAX_CONNECTIONS.")
-    made = interval["connections"]
-    if made >= limits["connections"] and made > limits["connections_share"] * interval["commands"]:
+        evidence.append(f"{refused} rejected since startup, {interval['rejected']} during this report")
+        do.append("Raise maxclients in redis_config, or lower REDIS_MAX_CONNECTIONS or the number of processes.")
+    if max_clients and clients > limits["clients_share"] * max_clients:
+        evidence.append(f"{count(clients)} of {count(max_clients)} connections are open")
+        do.append("Check the number of application processes. Each has a pool of REDIS_MAX_CONNECTIONS.")
+    new_connections = interval["connections"]
+    if new_connections >= limits["connections"] and new_connections > limits["connections_share"] * interval["commands"]:
         used = f"{count(interval['commands'])} commands in {interval['seconds']} s"
-        evidence.append(f"{count(made)} new connections for {used}")
-        do.append("Use one connection pool a process: a connection costs more than a command.")
+        evidence.append(f"{count(new_connections)} new connections for {used}")
+        do.append("Use one connection pool per process. Opening a connection costs more than a command.")
     buffers = facts["clients_memory"] or 0
     if buffers > limits["clients_memory_share"] * facts["used_memory"] and buffers > 10 << 20:
-        evidence.append(f"{size(buffers)} are held for clients that do not read their answers")
-        do.append("Find clients that ask for more than they read: CLIENT LIST, omem.")
+        evidence.append(f"{size(buffers)} are buffered for clients that do not read their replies")
+        do.append("Find the clients with large output buffers (omem in CLIENT LIST).")
     if evidence:
         yield finding("connections", severity, f"Connections to {host} are not pooled well", evidence, do)
 
@@ -204,16 +203,16 @@ def persistence(host, facts, limits):
             "high",
             f"{host} cannot write its data",
             [f"last snapshot: {facts['snapshot_status']}, append-only file: {facts['aof_status']}"],
-            ["Look at the server's log and at the free space of its data folder (playbooks/doctor.yml)."],
+            ["Check the server log and the free space in the data directory (playbooks/doctor.yml)."],
         )
     evidence = []
     if facts["fork_usec"] and facts["fork_usec"] > limits["fork_usec"] and (snapshots or facts["aof"]):
-        evidence.append(f"the last fork for a snapshot held everybody up for {usec(facts['fork_usec'])}")
+        evidence.append(f"the last fork for a snapshot blocked all clients for {usec(facts['fork_usec'])}")
     if facts["aof"]:
-        evidence.append("the append-only file is on, and each write goes to the disk")
+        evidence.append("the append-only file is enabled, so every write goes to disk")
     if evidence:
         do = [
-            "A cache can be filled anew: set save to '' and appendonly to false in redis_group_config,",
-            "or keep snapshots alone where a cold start would be too much for the database.",
+            "If the cache can be rebuilt, set save to '' and appendonly to false in redis_group_config.",
+            "If a cold start would overload the database, keep only the snapshots.",
         ]
-        yield finding("persistence", "low", f"{host} pays for keeping a cache on disk", evidence, do)
+        yield finding("persistence", "low", f"Persistence slows down the cache on {host}", evidence, do)

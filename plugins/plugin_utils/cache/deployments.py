@@ -1,27 +1,27 @@
-"""Which deployment a verb of the cache means, and its instances."""
+"""Select the deployment and the instances for a cache operation."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_warmed
 
 
 def request(variable, name, policies):
-    """Return (deployment, errors): the one that is named, or the only one that has families."""
+    """Return (deployment, errors) for the named deployment, or for the only one with key families."""
     if name in policies:
         return name, []
     if name:
         return None, [
-            f"[CACHE_DEPLOYMENT_UNKNOWN] {variable}: no deployment {name} has key families; "
-            f"write one of {', '.join(policies)}"
+            f"[CACHE_DEPLOYMENT_UNKNOWN] {variable}: {name} is not a deployment with key families; "
+            f"use one of {', '.join(policies)}"
         ]
     if len(policies) == 1:
         return next(iter(policies)), []
     if not policies:
-        return None, ["[CACHE_NO_FAMILIES] no deployment of the inventory has key families"]
+        return None, ["[CACHE_NO_FAMILIES] no deployment in the inventory has key families"]
     first = next(iter(policies))
     known = ", ".join(policies)
     return None, [
-        f"[CACHE_DEPLOYMENT_REQUIRED] {variable}: several have key families; name one, "
-        f"such as -e {variable}={first} ({known})"
+        f"[CACHE_DEPLOYMENT_REQUIRED] {variable}: several deployments have key families; select one, "
+        f"for example with -e {variable}={first} ({known})"
     ]
 
 
@@ -34,7 +34,7 @@ def resolve_warm_request(policies, deployment, names):
         if not known:
             text = (
                 "[CACHE_WARM_NOT_CONFIGURED] No deployment has a family with `warm`; "
-                "write how one is filled into cache_families"
+                "configure it for a family in cache_families"
             )
         elif deployment:
             text = (
@@ -43,14 +43,14 @@ def resolve_warm_request(policies, deployment, names):
             )
         else:
             text = (
-                f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is missing; write the deployment, one of {', '.join(known)}"
+                f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is required; set it to one of {', '.join(known)}"
             )
         return {"deployment": "", "families": {}, "errors": [text]}
     families = known[deployment]
     wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)
     errors = [
         f"[CACHE_FAMILY_NOT_WARMED] cache_warm_families: {deployment} does not warm {name}; "
-        f"write one or more of {', '.join(families)}"
+        f"use one or more of {', '.join(families)}"
         for name in wanted
         if name not in families
     ]
@@ -59,5 +59,5 @@ def resolve_warm_request(policies, deployment, names):
 
 
 def nodes(deployment, instances):
-    """Return {host, address, port} of its instances, where the others reach them."""
+    """Return [{host, address, port}] for a deployment's instances, with the endpoints that their peers use."""
     return [{"host": host, **each["at"]} for host, each in instances.items() if each["deployment"] == deployment]

@@ -1,4 +1,4 @@
-"""Numbers of a report as people read them."""
+"""Format numbers for the cache report."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import formatting
 
@@ -8,12 +8,12 @@ def count(number):
 
 
 def size(number):
-    """Return bytes with the unit that fits, for the columns of a table."""
+    """Format bytes compactly, for table columns."""
     return formatting.size(number, narrow=True)
 
 
 def share(part, whole):
-    """Return a percentage; what is there is never told as none, and what is not all never as all."""
+    """Format part/whole as a percentage, without rounding to 0 or 100."""
     if not whole:
         return "-"
     percent = 100 * part / whole
@@ -23,7 +23,7 @@ def share(part, whole):
 
 
 def seconds(number):
-    """Return a time in its two largest units."""
+    """Format a duration in its two largest units."""
     number = int(number)
     parts = [(number // 86400, "d"), (number % 86400 // 3600, "h"), (number % 3600 // 60, "min"), (number % 60, "s")]
     words = [f"{value} {unit}" for value, unit in parts if value]
@@ -31,7 +31,7 @@ def seconds(number):
 
 
 def usec(number):
-    """Return microseconds with the unit that fits."""
+    """Format microseconds as µs, ms or s."""
     if number < 1000:
         return f"{number:.0f} µs"
     return f"{number / 1000:.1f} ms" if number < 1_000_000 else f"{number / 1_000_000:.1f} s"

@@ -1,10 +1,10 @@
-"""Which events drop keys of several slots, which a cluster refuses in one command. Pure."""
+"""Find events that delete keys in several slots, which Redis Cluster rejects in a single command."""
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 
 
 def scattered(policy):
-    """Return the events whose keys need not be in one slot."""
+    """Return the events whose keys can be in different slots."""
     found = []
     for event in policy["events"]:
         rules = [text for family in policy["families"].values() for text in family["invalidated_by"].get(event) or ()]
@@ -17,13 +17,13 @@ def scattered(policy):
 
 
 def warning(policy):
-    """Return what an application of a cluster has to know of its events, None where there is nothing."""
+    """Return a warning about cross-slot events, or None."""
     events = scattered(policy)
     if not events:
         return None
     return (
-        f"[CACHE_EVENT_CROSS_SLOT] {policy['deployment']} is a cluster, "
-        "and the keys that an event drops are in several slots "
-        f"({', '.join(events)}): an application that drops them by one DEL or in one transaction gets CROSSSLOT. "
-        "Let it drop them one by one, or give their families one hash tag, such as user_profile:{<user_id>}"
+        f"[CACHE_EVENT_CROSS_SLOT] {policy['deployment']} is a Redis Cluster, "
+        f"and some events delete keys in several slots ({', '.join(events)}). "
+        "A single DEL or transaction for these keys fails with CROSSSLOT. "
+        "Delete them individually, or give their families a common hash tag, such as user_profile:{<user_id>}"
     )

@@ -1,6 +1,6 @@
-"""What the inventory says of a cache: its key families laid over the baseline, and what is wrong with them. Pure.
+"""Merge the inventory's cache variables with the default policy, and validate the result.
 
-A policy is {deployment, ttls, events, families}, as docs/cache.md describes it; each error is a sentence.
+A policy is {deployment, ttls, events, families}; see docs/cache.md.
 """
 
 import itertools
@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
 
-# Variables that lay keys over the baseline; those of one deployment are the same on all of its hosts.
+# Variables that override the default policy. They must be identical on all hosts of a deployment.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
 # {layer: {name: default}}
 BASELINE = role_files.load(Path(__file__).with_name("data") / "baseline.yml")
@@ -36,7 +36,7 @@ NAME = r"[a-z][a-z0-9_]*"
 
 
 class Host(typing.NamedTuple):
-    """One host of a deployment: what the inventory says of its cache, and where."""
+    """A host's cache variables and their locations in the inventory."""
 
     name: str
     deployment: str
@@ -46,27 +46,27 @@ class Host(typing.NamedTuple):
 
 
 def check(hosts, options, baseline, cluster=None):
-    """Return ({deployment: policy}, errors); a deployment whose cache_families is null has none.
+    """Return ({deployment: policy}, errors). A deployment whose cache_families is null has no policy.
 
-    `baseline` is {cache_families, cache_ttls, cache_events}, each {name: what the guide says}; `cluster` is the Citus
-    of the inventory, as cache_warming takes it.
+    `baseline` has the defaults of cache_families, cache_ttls and cache_events. `cluster` is {host, port, name, ca} of
+    the inventory's Citus cluster, if any.
     """
     found: dict = {}
     policies = {}
     for host in hosts:
-        # null is a word of its own there: this deployment is no cache
+        # Null is valid here, and means that the deployment is not a cache.
         declared = {name: value for name, value in host.values.items() if (name, value) != ("cache_families", None)}
         for text in variables.problems(
             host._replace(values=declared), options, home="group_vars/<deployment>/cache.yml"
         ):
             found.setdefault(text, []).append(host.name)
-    for deployment, group in itertools.groupby(sorted(hosts, key=_deployment), key=_deployment):
+    for deployment, group in itertools.groupby(sorted(hosts, key=_get_deployment), key=_get_deployment):
         members = list(group)
         for name in LAYERS:
             if any(each.values.get(name) != members[0].values.get(name) for each in members):
                 text = (
-                    f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the hosts of {deployment}; write it once, "
-                    "into its group_vars"
+                    f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the hosts of {deployment}; set it once, "
+                    "in the deployment's group_vars"
                 )
                 found.setdefault(text, []).extend(each.name for each in members)
         if "cache_families" in members[0].values and members[0].values["cache_families"] is None:
@@ -84,19 +84,19 @@ def check(hosts, options, baseline, cluster=None):
     return policies, [f"{text} [{', '.join(dict.fromkeys(names))}]" for text, names in found.items()]
 
 
-def _deployment(host):
+def _get_deployment(host):
     return str(host.deployment)
 
 
 def resolved(deployment, values, baseline):
-    """Return the policy that these variables and the baseline make; what is wrong with it is told by `problems`."""
-    merged = {name: {**baseline[name], **_mapping(values.get(name))} for name in LAYERS}
-    ttls = _present(merged["cache_ttls"])
-    # rules for an event that null takes away go with it
-    gone = [name for name, arguments in merged["cache_events"].items() if arguments is None]
+    """Merge the variables with the baseline and return the policy, without validating it."""
+    merged = {name: {**baseline[name], **_as_mapping(values.get(name))} for name in LAYERS}
+    ttls = _drop_nulls(merged["cache_ttls"])
+    # Removing an event with null also removes its invalidation rules.
+    removed_events = [name for name, arguments in merged["cache_events"].items() if arguments is None]
     families = {}
-    for name, declared in _present(merged["cache_families"]).items():
-        own = {**_mapping(baseline["cache_families"].get(name)), **declared} if isinstance(declared, dict) else {}
+    for name, declared in _drop_nulls(merged["cache_families"]).items():
+        own = {**_as_mapping(baseline["cache_families"].get(name)), **declared} if isinstance(declared, dict) else {}
         ttl = own.get("ttl")
         by_name = isinstance(ttl, str) and ttl in ttls
         families[name] = {
@@ -111,8 +111,8 @@ def resolved(deployment, values, baseline):
         }
         rules = families[name]["invalidated_by"]
         if isinstance(rules, dict):
-            families[name]["invalidated_by"] = {event: rules[event] for event in rules if event not in gone}
-    return {"deployment": deployment, "ttls": ttls, "events": _present(merged["cache_events"]), "families": families}
+            families[name]["invalidated_by"] = {event: rules[event] for event in rules if event not in removed_events}
+    return {"deployment": deployment, "ttls": ttls, "events": _drop_nulls(merged["cache_events"]), "families": families}
 
 
 def resolve_families(declared):
@@ -125,139 +125,139 @@ def select_warmed(families):
     return {name: family for name, family in families.items() if family["warm"]}
 
 
-def _mapping(value):
+def _as_mapping(value):
     return value if isinstance(value, dict) else {}
 
 
-def _present(merged):
-    """Return what null has not taken away."""
+def _drop_nulls(merged):
+    """Return the entries that are not null."""
     return {name: value for name, value in merged.items() if value is not None}
 
 
-# -- what is wrong
+# -- validation
 
 
 def problems(host, policy):
-    """Yield what is wrong with a policy, told with the places where this host's variables were written."""
-    yield from _ttls(host, policy)
-    yield from _events(host, policy)
+    """Yield the errors in a policy, with the locations of this host's variables."""
+    yield from _validate_ttls(host, policy)
+    yield from _validate_events(host, policy)
     patterns: dict = {}
     for name, family in policy["families"].items():
-        where = label_of(host, ("cache_families", name), f"{name} in cache_families")
-        declared = _mapping(host.values.get("cache_families")).get(name)
+        label = label_of(host, ("cache_families", name), f"{name} in cache_families")
+        declared = _as_mapping(host.values.get("cache_families")).get(name)
         if declared is not None and not isinstance(declared, dict):
-            yield f"[VAR_WRONG_TYPE] {where}: must be a mapping with {', '.join(KEYS)}, or null"
+            yield f"[VAR_WRONG_TYPE] {label}: must be a mapping with {', '.join(KEYS)}, or null"
             continue
         if not re.fullmatch(NAME, str(name)):
-            yield f"[CACHE_FAMILY_NAME_INVALID] {where}: must be small letters, digits and underscores"
-        for text in _family(name, family, _mapping(declared), policy, patterns):
-            yield with_context(where, text)
+            yield f"[CACHE_FAMILY_NAME_INVALID] {label}: the name must consist of lowercase letters, digits and underscores"
+        for text in _validate_family(name, family, _as_mapping(declared), policy, patterns):
+            yield with_context(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         key = overlap(one, other)
         if key is not None:
-            where = label_of(host, ("cache_families", other_name), f"{other_name} in cache_families")
+            label = label_of(host, ("cache_families", other_name), f"{other_name} in cache_families")
             yield (
-                f"[CACHE_PATTERNS_OVERLAP] {where}: {other.text} overlaps {one.text} of {name}, such as in {key}; "
+                f"[CACHE_PATTERNS_OVERLAP] {label}: {other.text} overlaps {one.text} of {name} (both match {key}); "
                 "change one of them"
             )
 
 
-def _ttls(host, policy):
+def _validate_ttls(host, policy):
     for name, value in policy["ttls"].items():
-        where = label_of(host, ("cache_ttls", name), f"{name} in cache_ttls")
-        wrong = env.wrong_name(name) or _wrong_seconds(value)
-        if wrong:
-            yield with_context(where, wrong)
+        label = label_of(host, ("cache_ttls", name), f"{name} in cache_ttls")
+        problem = env.wrong_name(name) or _validate_seconds(value)
+        if problem:
+            yield with_context(label, problem)
 
 
-def _events(host, policy):
+def _validate_events(host, policy):
     for name, arguments in policy["events"].items():
-        where = label_of(host, ("cache_events", name), f"{name} in cache_events")
-        fits = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
-        if not fits or not arguments or not re.fullmatch(NAME, str(name)):
+        label = label_of(host, ("cache_events", name), f"{name} in cache_events")
+        is_valid = isinstance(arguments, list) and all(re.fullmatch(NAME, str(each)) for each in arguments)
+        if not is_valid or not arguments or not re.fullmatch(NAME, str(name)):
             yield (
-                f"[CACHE_EVENT_INVALID] {where}: must be a list of arguments such as [user_id], "
-                "names of small letters and underscores"
+                f"[CACHE_EVENT_INVALID] {label}: must be a list of arguments such as [user_id], "
+                "with names of lowercase letters, digits and underscores"
             )
 
 
-def _wrong_seconds(value):
+def _validate_seconds(value):
     if isinstance(value, bool) or not isinstance(value, int):
-        return f"[VAR_WRONG_TYPE] must be a whole number of seconds, not {value!r}"
-    return f"[VAR_OUT_OF_RANGE] is {value}, with which no key would live; write at least 1" if value < 1 else None
+        return f"[VAR_WRONG_TYPE] must be an integer number of seconds, not {value!r}"
+    return f"[VAR_OUT_OF_RANGE] is {value}, but must be at least 1" if value < 1 else None
 
 
-def _family(name, family, declared, policy, patterns):
+def _validate_family(name, family, declared, policy, patterns):
     for key in declared:
         if key not in KEYS:
-            yield f"[VAR_UNKNOWN_KEY] has no key {key!r}{did_you_mean(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] has the unknown key {key!r}{did_you_mean(key, KEYS)}"
     if not isinstance(family.get("key"), str) or not family["key"]:
-        yield "[CACHE_PATTERN_MISSING] key is missing; write its pattern, such as user_profile:{user_id}"
+        yield "[CACHE_PATTERN_MISSING] key is required; set it to a pattern such as user_profile:{user_id}"
     else:
-        yield from _key(name, family["key"], patterns)
+        yield from _validate_key(name, family["key"], patterns)
     if family["type"] not in TYPES:
         yield f"[VAR_INVALID_CHOICE] type must be {KEYS['type']}, not {family['type']!r}"
     if family["ttl"] is None:
-        yield f"[CACHE_TTL_MISSING] ttl is missing; write {KEYS['ttl']} ({', '.join(policy['ttls'])})"
+        yield f"[CACHE_TTL_MISSING] ttl is required; specify {KEYS['ttl']} ({', '.join(policy['ttls'])})"
     elif isinstance(family["ttl"], str):
         yield (
-            f"[CACHE_TTL_UNKNOWN] ttl: there is no {family['ttl']} in "
+            f"[CACHE_TTL_UNKNOWN] ttl: {family['ttl']} is not defined in "
             f"cache_ttls{did_you_mean(family['ttl'], policy['ttls'])}"
         )
-    elif not family["ttl_name"] and _wrong_seconds(family["ttl"]):
-        yield with_context("ttl", _wrong_seconds(family["ttl"]))
+    elif not family["ttl_name"] and _validate_seconds(family["ttl"]):
+        yield with_context("ttl", _validate_seconds(family["ttl"]))
     jitter = family["jitter"]
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= LONGEST_JITTER:
         yield f"[VAR_OUT_OF_RANGE] jitter must be {KEYS['jitter']}, not {jitter!r}"
-    yield from _invalidation(name, family["invalidated_by"], policy["events"], patterns)
+    yield from _validate_rules(name, family["invalidated_by"], policy["events"], patterns)
     yield from cache_warming.problems(family, patterns.get(name))
 
 
-def _key(name, key, patterns):
+def _validate_key(name, key, patterns):
     try:
         pattern = Pattern(key)
     except ValueError as error:
         yield with_context("key", error)
         return
     if any(kind == "any" for kind, _value in pattern.parts):
-        yield "[CACHE_PATTERN_HAS_WILDCARD] key has a *; write a placeholder such as {user_id} for what differs"
+        yield "[CACHE_PATTERN_HAS_WILDCARD] key must not contain *; use a placeholder such as {user_id}"
     elif re.search(r"\s", key):
-        yield "[CACHE_PATTERN_HAS_WHITESPACE] key has a blank; write it without"
+        yield "[CACHE_PATTERN_HAS_WHITESPACE] key must not contain whitespace"
     elif len(set(pattern.names)) < len(pattern.names):
-        yield "[CACHE_PATTERN_DUPLICATE_PLACEHOLDER] key has one placeholder twice; give each a name of its own"
+        yield "[CACHE_PATTERN_DUPLICATE_PLACEHOLDER] key repeats a placeholder; give each a unique name"
     else:
         patterns[name] = pattern
 
 
-def _invalidation(name, rules, events, patterns):
+def _validate_rules(name, rules, events, patterns):
     if not isinstance(rules, dict):
         yield f"[VAR_WRONG_TYPE] invalidated_by must be {KEYS['invalidated_by']}"
         return
     for event, texts in rules.items():
         if event not in events:
-            yield f"[CACHE_EVENT_UNKNOWN] invalidated_by: there is no event {event}{did_you_mean(event, events)}"
+            yield f"[CACHE_EVENT_UNKNOWN] invalidated_by: unknown event {event}{did_you_mean(event, events)}"
             continue
         if texts is not None and not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
             yield f"[VAR_WRONG_TYPE] invalidated_by {event}: must be a list of patterns"
             continue
         for text in texts or ():
-            wrong = _rule(text, events[event], patterns.get(name))
-            if wrong:
-                yield with_context(f"invalidated_by {event}: {text}", wrong)
+            problem = _validate_rule(text, events[event], patterns.get(name))
+            if problem:
+                yield with_context(f"invalidated_by {event}: {text}", problem)
 
 
-def _rule(text, arguments, key):
+def _validate_rule(text, arguments, key):
     try:
         pattern = Pattern(text)
     except ValueError as error:
         return str(error)
     for name in pattern.names:
         if name not in arguments:
-            meant = did_you_mean(name, arguments)
+            suggestion = did_you_mean(name, arguments)
             return (
-                f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{meant}; "
-                f"it has {', '.join(arguments)}"
+                f"[CACHE_RULE_UNKNOWN_PLACEHOLDER] has the unknown placeholder {{{name}}}{suggestion}; "
+                f"the event's arguments are {', '.join(arguments)}"
             )
     if key and overlap(pattern, key) is None:
-        return f"[CACHE_RULE_NEVER_MATCHES] matches no key of {key.text}"
+        return f"[CACHE_RULE_NEVER_MATCHES] cannot match any key of the pattern {key.text}"
     return None

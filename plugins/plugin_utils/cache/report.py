@@ -1,4 +1,4 @@
-"""A report of a cache: put together of what its instances told, and its lines for a terminal. Pure."""
+"""Build the cache report from the results of all instances, and format it for a terminal."""
 
 import datetime
 
@@ -19,16 +19,16 @@ BARS = "▁▂▃▄▅▆▇█"
 
 
 class NothingScanned(Exception):
-    """No instance was walked; the text says what each of them said."""
+    """No instance was scanned. The message gives each host's reason."""
 
 
 def report(deployment, policy, reported, now=None):
-    """Return the report; `reported` is {host: what the module returned}, or {host: {why}} where there is no answer."""
+    """Return the report. `reported` is {host: cache_report result}, with only {why} for unreachable hosts."""
     scanned = cache_shards.one_of_each(reported)
     if not scanned:
         raise NothingScanned("; ".join(with_context(host, each["why"]) for host, each in reported.items()))
     databases = cache_shards.databases([reported[host]["found"] for host in scanned])
-    made = {
+    data = {
         "schema": SCHEMA,
         "deployment": deployment,
         "taken": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
@@ -38,17 +38,17 @@ def report(deployment, policy, reported, now=None):
         "databases": databases,
         "instances": {host: {"why": each["why"], **each.get("facts", {})} for host, each in reported.items()},
     }
-    return {**made, "advice": advise(made)}
+    return {**data, "advice": advise(data)}
 
 
 def bars(tenths):
-    """Return a small chart of a histogram, a letter for each part."""
-    most = max(tenths)
-    return "".join(BARS[round((len(BARS) - 1) * each / most)] if each else "·" for each in tenths) if most else ""
+    """Return a histogram as one block character per bucket."""
+    largest = max(tenths)
+    return "".join(BARS[round((len(BARS) - 1) * each / largest)] if each else "·" for each in tenths) if largest else ""
 
 
 def table(head, rows, left=(0,)):
-    """Return lines whose columns stand below each other; those in `left` begin there, the others end there."""
+    """Return the lines of a table. Columns whose index is in `left` are left-aligned, the others right-aligned."""
     widths = [max(len(row[column]) for row in [head, *rows]) for column in range(len(head))]
     lines = []
     for row in [head, *rows]:
@@ -60,33 +60,33 @@ def table(head, rows, left=(0,)):
     return [lines[0], "-" * max(map(len, lines)), *lines[1:]]
 
 
-def lines(made):
-    """Return the report for a terminal."""
+def lines(data):
+    """Yield the lines of the report for a terminal."""
     yield ""
-    yield f"Cache {made['deployment']}, {made['taken'].replace('T', ' ').replace('Z', ' UTC')}"
-    yield f"{count(made['total']['keys'])} keys, {size(made['total']['bytes'])}. {scan_text(made['walked'])}"
-    for database in made["databases"]:
+    yield f"Cache {data['deployment']}, {data['taken'].replace('T', ' ').replace('Z', ' UTC')}"
+    yield f"{count(data['total']['keys'])} keys, {size(data['total']['bytes'])}. {scan_text(data['walked'])}"
+    for database in data["databases"]:
         yield ""
-        if len(made["databases"]) > 1:
+        if len(data["databases"]) > 1:
             yield f"Database {database['db']}"
-        yield from _families(database)
-        yield from _unknown(database["unknown"])
+        yield from _format_families(database)
+        yield from _format_unknown_keys(database["unknown"])
     yield ""
-    yield from _instances(made["instances"])
+    yield from _format_instances(data["instances"])
     yield ""
-    yield from _advice(made["advice"])
+    yield from _format_advice(data["advice"])
 
 
 def scan_text(scanned):
-    """Return how the walk went, as a sentence."""
+    """Return a sentence that summarizes the scan."""
     rate = scanned["keys"] / scanned["seconds"] if scanned["seconds"] else 0
-    each = f", {usec(scanned['page_seconds'] * 1e6)} of the server's time a page" if scanned["page_seconds"] else ""
-    slower = " (a primary is walked more slowly)" if scanned["role"] == "primary" else ""
-    where = with_context(f"Walked {scanned['host']}", scanned["why"] + slower)
+    each = f", {usec(scanned['page_seconds'] * 1e6)} of server time per page" if scanned["page_seconds"] else ""
+    slower = " (a primary is scanned more slowly)" if scanned["role"] == "primary" else ""
+    where = with_context(f"Scanned {scanned['host']}", scanned["why"] + slower)
     return f"{where}; {scanned['seconds']:.1f} s, {count(round(rate))} keys/s{each}."
 
 
-def _families(database):
+def _format_families(database):
     rows = []
     for name, family in sorted(database["families"].items(), key=lambda item: -item[1]["bytes"]):
         keys = family["keys"]
@@ -109,20 +109,20 @@ def _families(database):
         part = share(unknown["bytes"], database["bytes"])
         biggest = size(unknown["biggest"][0]["bytes"])
         totals, without = (count(unknown["keys"]), size(unknown["bytes"]), part), count(unknown["without_ttl"])
-        rows.append(("(of no family)", *totals, "", "", without, "", "", biggest))
-    head = ("family", "keys", "memory", "share", "policy", "time left", "no ttl", "over", "type", "biggest")
+        rows.append(("(no family)", *totals, "", "", without, "", "", biggest))
+    head = ("family", "keys", "memory", "share", "max ttl", "ttl left", "no ttl", "over ttl", "bad type", "largest")
     yield from table(head, rows, left=(0, 5))
-    most = [(each["bytes"], each["key"]) for family in database["families"].values() for each in family["biggest"]]
-    most = sorted(most + [(each["bytes"], each["key"]) for each in unknown["biggest"]], reverse=True)[:5]
-    if most:
+    largest = [(each["bytes"], each["key"]) for family in database["families"].values() for each in family["biggest"]]
+    largest = sorted(largest + [(each["bytes"], each["key"]) for each in unknown["biggest"]], reverse=True)[:5]
+    if largest:
         yield ""
-        yield "Biggest keys: " + ", ".join(f"{key} ({size(number)})" for number, key in most)
+        yield "Largest keys: " + ", ".join(f"{key} ({size(number)})" for number, key in largest)
 
 
-def _unknown(unknown):
+def _format_unknown_keys(unknown):
     if unknown["patterns"]:
         yield ""
-        yield "Keys of no family"
+        yield "Keys without a family"
         rows = [(each["pattern"], count(each["keys"]), size(each["bytes"])) for each in unknown["patterns"]]
         yield from table(("pattern", "keys", "memory"), rows)
 
@@ -131,13 +131,13 @@ def percent(value):
     return "-" if value is None else f"{100 * value:.1f} %"
 
 
-def _instances(instances):
+def _format_instances(instances):
     rows = []
     for host, reported in instances.items():
         if not reported.get("version"):
-            yield with_context(f"{host} told nothing", reported["why"])
+            yield with_context(f"No data from {host}", reported["why"])
             continue
-        lately = reported["interval"]
+        interval = reported["interval"]
         limit = f" of {size(reported['maxmemory'])}" if reported["maxmemory"] else ""
         rows.append(
             (
@@ -147,7 +147,7 @@ def _instances(instances):
                 size(reported["used_memory"]) + limit,
                 f"{float(reported['fragmentation'] or 0):.2f}",
                 percent(reported["hit_rate"]),
-                percent(lately["hit_rate"]),
+                percent(interval["hit_rate"]),
                 count(reported["evicted"]),
                 count(reported["expired"]),
                 f"{count(reported['clients'])}/{count(reported['maxclients']) if reported['maxclients'] else '?'}",
@@ -157,17 +157,17 @@ def _instances(instances):
             )
         )
     head = ("instance", "role", "redis", "memory", "frag", "hits", "hits now", "evicted", "expired")
-    yield from table((*head, "clients", "refused", "slow", "ping"), rows, left=(0, 1, 2))
+    yield from table((*head, "clients", "rejected", "slow", "ping"), rows, left=(0, 1, 2))
     for host, reported in instances.items():
         for each in reported.get("slow_log", {}).get("newest", [])[:3]:
             yield f"{host}, slow: {each['command']}, {usec(each['usec'])}"
 
 
-def _advice(advice):
+def _format_advice(advice):
     if not advice:
-        yield "Nothing to advise."
+        yield "No recommendations."
         return
-    yield plural(len(advice), "finding") + ", the most important first"
+    yield plural(len(advice), "finding") + ", most severe first"
     for number, each in enumerate(advice, 1):
         yield ""
         yield f"{number}. [{each['severity']}] {each['title']}"

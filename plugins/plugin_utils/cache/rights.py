@@ -1,11 +1,11 @@
-"""What may be done with the key families of a cache, as ACL SETUSER spells it."""
+"""Build ACL SETUSER rules for access to the key families of a cache."""
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
 
-# The commands of each type. Those of all types and no others are for a family of any: @read has SCAN, which tells the
-# names of all keys.
+# The ACL category of each type. A family of type `any` gets all of these instead of @read, because @read includes SCAN,
+# which reveals every key name.
 TYPES = {
     "string": "@string",
     "hash": "@hash",
@@ -14,29 +14,29 @@ TYPES = {
     "zset": "@sortedset",
     "stream": "@stream",
 }
-# Of keys whatever their type. Then goes what is dangerous, such as SORT and RESTORE, and INFO comes back, for a page
-# of health.
+# Commands for keys of any type. HEALTH then removes dangerous commands such as SORT and RESTORE, and restores INFO for
+# health checks.
 KEYS = "+del +unlink +exists +touch +type +ttl +pttl +expire +expireat +pexpire +pexpireat +persist"
 CONNECTION = "+@connection +@transaction"
 HEALTH = "-@dangerous +info"
 WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
 
 
-def keys(of_families):
-    """Return the patterns of the keys of these families."""
-    return [f"~{key}" for key in sorted({Pattern(family["key"]).matcher({})[0] for family in of_families.values()})]
+def keys(families):
+    """Return the ACL key patterns for {name: family}."""
+    return [f"~{key}" for key in sorted({Pattern(family["key"]).matcher({})[0] for family in families.values()})]
 
 
 def of_application(declared, divided):
-    """Return what an application needs for its cache and nothing else; '' where it has none.
+    """Return the minimal ACL rules for an application that uses the cache, or "" without key families.
 
-    `divided` says whether each server has the keys of some slots alone.
+    `declared` is cache_families. `divided` is true in Redis Cluster.
     """
-    known = {} if declared is None else cache_policy.resolve_families(declared)
-    of_families = {family["type"] for family in known.values()}
-    types = sorted(f"+{name}" for kind, name in TYPES.items() if of_families & {kind, "any"})
-    rules = [*keys(known), CONNECTION, KEYS, *types, HEALTH, *([redis_commands.CLIENTS_OF_CLUSTER] if divided else [])]
-    return " ".join(rules) if known else ""
+    families = {} if declared is None else cache_policy.resolve_families(declared)
+    family_types = {family["type"] for family in families.values()}
+    types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
+    rules = [*keys(families), CONNECTION, KEYS, *types, HEALTH, *([redis_commands.CLIENTS_OF_CLUSTER] if divided else [])]
+    return " ".join(rules) if families else ""
 
 
 def of_warming(declared, divided):

@@ -1,4 +1,4 @@
-"""How key families are warmed, and what is wrong with what the inventory says of it. Pure."""
+"""Validate the cache warming settings and resolve the source database."""
 
 import re
 
@@ -8,10 +8,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 
 KEYS = {
-    "sql": "a query whose columns are the placeholders of the key, and value",
+    "sql": "a query with a column for each placeholder in the key and a column named value",
     "parameters": "a mapping of the names in the query to values",
-    "file": "the path of a file on the controller, a JSON object a line",
-    "every": "a time span of systemd, such as 15min",
+    "file": "the path of a JSON Lines file on the controller",
+    "every": "a systemd time span, such as 15min",
     "after": "a list of restart and failover, or []",
     "existing": "keep or replace",
 }
@@ -24,7 +24,7 @@ SPAN = rf"(?:\d+(?:\.\d+)?\s*{UNIT}?\s*)+"
 
 
 def problems(family, pattern):
-    """Yield what is wrong with `warm` of a family; `pattern` is that of its key, None where it has none."""
+    """Yield the errors in a family's `warm` settings. `pattern` is its parsed key, or None if that is invalid."""
     warm = family["warm"]
     if warm is None:
         return
@@ -33,19 +33,19 @@ def problems(family, pattern):
         return
     for key in warm:
         if key not in KEYS:
-            yield f"[VAR_UNKNOWN_KEY] warm has no key {key!r}{did_you_mean(key, KEYS)}"
+            yield f"[VAR_UNKNOWN_KEY] warm has the unknown key {key!r}{did_you_mean(key, KEYS)}"
     if ("sql" in warm) == ("file" in warm):
         yield "[CACHE_WARM_SOURCE_INVALID] warm needs either sql or file"
     if family["type"] not in TYPES:
         yield (
-            f"[CACHE_WARM_TYPE_UNSUPPORTED] warm needs a type, {', '.join(TYPES[:-1])} or {TYPES[-1]}, "
-            "for the command that writes a value"
+            f"[CACHE_WARM_TYPE_UNSUPPORTED] warm requires the family's type to be {', '.join(TYPES[:-1])} "
+            f"or {TYPES[-1]}"
         )
-    yield from _when(warm)
+    yield from _validate_schedule(warm)
     if "sql" in warm:
-        yield from _sql(warm, pattern)
+        yield from _validate_sql(warm, pattern)
     elif "parameters" in warm:
-        yield "[CACHE_WARM_PARAMETERS_WITHOUT_SQL] warm parameters: are those of a query, and a file has none"
+        yield "[CACHE_WARM_PARAMETERS_WITHOUT_SQL] warm parameters: can be used only with sql, not with file"
     if "file" in warm and not (isinstance(warm["file"], str) and warm["file"].startswith("/")):
         example = "{{ inventory_dir }}/warm/users.jsonl"
         yield (f"[VAR_PATH_NOT_ABSOLUTE] warm file: must be an absolute path, such as {example}, not {warm['file']!r}")
@@ -55,55 +55,55 @@ def _is_span(text):
     return re.fullmatch(SPAN, str(text)) and re.search(r"[1-9]", str(text))
 
 
-def _when(warm):
+def _validate_schedule(warm):
     after, every, existing = warm.get("after") or [], warm.get("every", "1s"), warm.get("existing", "keep")
     if not isinstance(after, list):
         yield f"[CACHE_WARM_TRIGGERS_NOT_LIST] warm after: must be {KEYS['after']}"
-    for occasion in after if isinstance(after, list) else ():
-        if occasion not in OCCASIONS:
-            meant = did_you_mean(occasion, OCCASIONS)
-            yield f"[VAR_INVALID_CHOICE] warm after: there is no {occasion}{meant}; write {' or '.join(OCCASIONS)}"
+    for trigger in after if isinstance(after, list) else ():
+        if trigger not in OCCASIONS:
+            suggestion = did_you_mean(trigger, OCCASIONS)
+            yield f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(OCCASIONS)}"
     if not _is_span(every):
         yield f"[CACHE_INTERVAL_INVALID] warm every: must be {KEYS['every']}, not {every!r}"
     if existing not in EXISTING:
         yield f"[VAR_INVALID_CHOICE] warm existing: must be {KEYS['existing']}, not {existing!r}"
 
 
-def _sql(warm, pattern):
+def _validate_sql(warm, pattern):
     sql, given = warm["sql"], warm.get("parameters") or {}
     if not isinstance(sql, str) or not sql.strip():
         yield f"[CACHE_WARM_SQL_INVALID] warm sql: must be {KEYS['sql']}"
         return
     for name in [*(pattern.names if pattern else ()), "value"]:
         if not re.search(rf"\b{name}\b", sql):
-            yield f"[CACHE_WARM_COLUMN_MISSING] warm sql: has no column {name}; write SELECT ... AS {name}"
+            yield f"[CACHE_WARM_COLUMN_MISSING] warm sql: has no column {name}; add SELECT ... AS {name}"
     if not isinstance(given, dict) or not all(isinstance(each, (str, int, float, bool)) for each in given.values()):
         yield f"[CACHE_WARM_PARAMETERS_INVALID] warm parameters: must be {KEYS['parameters']}"
         return
-    parameters, stray = parameters_of(sql)
+    parameters, has_stray_percent = parameters_of(sql)
     for name in dict.fromkeys(parameters):
         if name not in given:
             yield (
-                f"[CACHE_WARM_PARAMETER_MISSING] warm parameters: {name} is missing, "
-                f"which the query names{did_you_mean(name, given)}"
+                f"[CACHE_WARM_PARAMETER_MISSING] warm parameters: {name} is used in the query "
+                f"but not defined{did_you_mean(name, given)}"
             )
     for name in given:
         if name not in parameters:
             yield (
-                f"[CACHE_WARM_PARAMETER_UNUSED] warm parameters: the query does not name {name}; "
-                f"write %({name})s where it belongs"
+                f"[CACHE_WARM_PARAMETER_UNUSED] warm parameters: the query does not use {name}; "
+                f"refer to it as %({name})s, or remove it"
             )
-    if given and stray:
-        yield "[CACHE_WARM_PERCENT_UNESCAPED] warm sql: has a percent sign that is no parameter; write %% for it"
+    if given and has_stray_percent:
+        yield "[CACHE_WARM_PERCENT_UNESCAPED] warm sql: contains an unescaped percent sign; use %% instead"
 
 
-# -- where queries go
+# -- source database
 
 
 def database(values, cluster):
-    """Return where the queries of a host's families go: what it says, laid over the Citus cluster of the inventory.
+    """Return a host's cache_warm_database, with defaults from the inventory's Citus cluster.
 
-    `cluster` is {host, port, name, ca}, empty where the inventory has none.
+    `cluster` is {host, port, name, ca}, or empty without Citus.
     """
     declared = values.get("cache_warm_database")
     base = {"port": 5432, "sslmode": "verify-full" if cluster else "require", "sslrootcert": "", "user": ""}
@@ -116,20 +116,20 @@ def database(values, cluster):
 
 
 def pace_problems(host):
-    """Yield what is wrong with how fast, how far and how often the programs of a host go."""
+    """Yield the errors in a host's rate, memory and interval settings."""
     memory, rate = host.values.get("cache_warm_memory", 0.9), integer(host.values.get("cache_warm_rate"), 0)
     if isinstance(memory, (int, float)) and not 0 < memory <= 1:
         yield (
-            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_memory')}: must be a share between 0 and 1, such as 0.9, "
+            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_memory')}: must be between 0 and 1, such as 0.9, "
             f"not {memory!r}"
         )
     if rate < 0:
         yield (
-            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_rate')}: is {rate}; write keys a second, or 0 for no limit"
+            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
         )
     rate, every = integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_every", "1s")
     if rate < 1:
-        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_metrics_rate')}: is {rate}; write keys a second, at least 1"
+        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"
     if not _is_span(every):
         yield (
             f"[CACHE_INTERVAL_INVALID] {label_of(host, 'cache_metrics_every')}: must be {KEYS['every']}, not {every!r}"
@@ -137,24 +137,24 @@ def pace_problems(host):
 
 
 def database_problems(host, policy, cluster):
-    """Yield what is missing for the queries of a host's families."""
+    """Yield the errors in a host's database settings, if any family is warmed with SQL."""
     families = policy["families"].items()
     queried = [name for name, each in families if isinstance(each["warm"], dict) and "sql" in each["warm"]]
     if not queried:
         return
-    given, where = database(host.values, cluster), label_of(host, "cache_warm_database")
+    given, label = database(host.values, cluster), label_of(host, "cache_warm_database")
     for key in DATABASE:
         if not given.get(key):
-            yield f"[VAR_MISSING_KEY] {where}: has no {key}, and the query of {queried[0]} needs one"
+            yield f"[VAR_MISSING_KEY] {label}: {key} is required for the query of {queried[0]}"
     if given["sslmode"] not in SSL_MODES:
-        yield f"[VAR_INVALID_CHOICE] {where}: sslmode must be one of {', '.join(SSL_MODES)}, not {given['sslmode']!r}"
+        yield f"[VAR_INVALID_CHOICE] {label}: sslmode must be one of {', '.join(SSL_MODES)}, not {given['sslmode']!r}"
     elif given["sslmode"].startswith("verify") and not given["sslrootcert"]:
         yield (
-            f"[CACHE_WARM_CA_REQUIRED] {where}: sslmode {given['sslmode']} needs sslrootcert, "
-            "the CA's certificate on the controller"
+            f"[CACHE_WARM_CA_REQUIRED] {label}: sslmode {given['sslmode']} needs sslrootcert, "
+            "the path of the CA certificate on the controller"
         )
     if not host.values.get("cache_warm_password"):
         yield (
-            "[VAR_MISSING] cache_warm_password: is missing; "
-            f"write the password of the role {given.get('user') or 'that reads'}"
+            "[VAR_MISSING] cache_warm_password: is required; "
+            f"set it to the password of {given.get('user') or 'the database user'}"
         )

@@ -1,20 +1,20 @@
-"""One inventory host that is watched, or that watches: what the inventory says of it, and where."""
+"""The monitoring settings of one inventory host."""
 
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable
 
-# Variables that say where the programs of a machine are; its inventory hosts say the same.
+# Variables that must be identical for all inventory hosts on a machine.
 OF_THE_MACHINE = ("monitoring_node_port", "monitoring_redis_port", "monitoring_postgresql_port")
 LAYERS = ("monitoring_thresholds", "monitoring_route")
 
 
 class Host(typing.NamedTuple):
-    """One inventory host.
+    """One inventory host. `watches` is true if it runs Prometheus.
 
-    `instance` is {deployment, uri, max_clients, snapshots} of its Redis, `sentinel` the URI of its Sentinel, `node`
-    {port, database, coordinates} of its PostgreSQL; each is None where it has none. `shown` is what the exporter of
-    Redis shows to servers that ask for a certificate: the path of both files without their ends, or ''.
+    `instance` is {deployment, uri, max_clients, snapshots} for Redis, `sentinel` is the Sentinel's URI, and `node` is
+    {port, database, coordinates} for PostgreSQL; each is None if absent. `shown` is the path of the Redis exporter's
+    client certificate and key without their extensions, or "".
     """
 
     name: str
@@ -34,11 +34,11 @@ class Host(typing.NamedTuple):
         return options[variable].get("default") if value is None else value
 
     def address(self):
-        """Return where Prometheus reaches the programs of the machine."""
+        """Return the address at which Prometheus scrapes the machine's exporters."""
         return str(self.values.get("monitoring_address") or self.fallback)
 
 
 def reachable(addresses):
-    """Return the first of the addresses a server listens on, as one to connect to, as URLs have it."""
+    """Return the host part of a URL for a server's first bind address."""
     first = connectable((addresses or ["127.0.0.1"])[0])
     return f"[{first}]" if ":" in first else first

@@ -1,4 +1,4 @@
-"""What the inventory says of what is watched, and what is wrong with it; what each machine runs; targets. Pure."""
+"""Validate the monitoring variables, assign services to machines, and build the scrape targets."""
 
 import ipaddress
 import re
@@ -16,55 +16,55 @@ PORTS = (
     "monitoring_redis_port",
     "monitoring_postgresql_port",
 )
-# How Prometheus writes a time, and a size.
+# Prometheus syntax for durations and sizes.
 TIME, SIZE = r"(\d+(y|w|d|h|m|s|ms))+", r"\d+(B|KB|MB|GB|TB)"
 EXPORTERS = ("node", "redis", "postgresql")
 
 
 def check(hosts, options, thresholds):
-    """Return the errors, each with the hosts that it is about; `thresholds` are those of the baseline."""
+    """Return the errors, each with the affected hosts. `thresholds` contains the default thresholds."""
     found: dict = {}
     for host in hosts:
-        for text in (*variables.problems(host, options, home="group_vars/all"), *_problems(host, options, thresholds)):
+        for text in (*variables.problems(host, options, home="group_vars/all"), *_validate_host(host, options, thresholds)):
             found.setdefault(text, []).append(host.name)
     for members in machines(hosts).values():
         for variable in OF_THE_MACHINE:
             if len({str(host.get(variable, options)) for host in members}) > 1:
                 text = (
-                    f"[MONITORING_PORT_MISMATCH] {variable}: differs between inventory hosts of one machine; "
-                    "write it once for all of them"
+                    f"[MONITORING_PORT_MISMATCH] {variable}: differs between inventory hosts on one machine; "
+                    "set the same value for all of them"
                 )
                 found.setdefault(text, []).extend(host.name for host in members)
         addresses = dict.fromkeys(host.address() for host in members)
         if len(addresses) > 1:
             text = (
-                f"[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts of one machine "
+                f"[MONITORING_ADDRESS_MISMATCH] monitoring_address: the inventory hosts on one machine "
                 f"have the addresses {' and '.join(addresses)}; "
-                "write for all of them the one at which Prometheus reaches it"
+                "set it for all of them to the address that Prometheus should scrape"
             )
             found.setdefault(text, []).extend(host.name for host in members)
-        for text in _taken_twice(members, options):
+        for text in _find_port_conflicts(members, options):
             found.setdefault(text, []).extend(host.name for host in members)
-    everyone = len(hosts)
+    host_count = len(hosts)
     return [
-        text if len(names) == everyone > 1 else f"{text} [{', '.join(dict.fromkeys(names))}]"
+        text if len(names) == host_count > 1 else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
     ]
 
 
-def _taken_twice(members, options):
-    """Yield the ports that two programs of a machine would listen on, those of its servers among them."""
+def _find_port_conflicts(members, options):
+    """Yield an error for each monitoring port that another service or database on the machine uses."""
     used = {}
     for host in members:
         servers = [(host.instance or {}).get("uri"), host.sentinel]
-        used.update({urlsplit(uri).port: f"the Redis at {uri}" for uri in servers if uri})
+        used.update({urlsplit(uri).port: f"Redis at {uri}" for uri in servers if uri})
         if host.node:
             used[integer(host.node["port"], 0)] = "citus_port"
-    watches = any(host.watches for host in members)
+    has_prometheus = any(host.watches for host in members)
     wanted = {
         "monitoring_node_port": True,
-        "monitoring_prometheus_port": watches,
-        "monitoring_alertmanager_port": watches,
+        "monitoring_prometheus_port": has_prometheus,
+        "monitoring_alertmanager_port": has_prometheus,
     }
     wanted["monitoring_redis_port"] = any(host.instance or host.sentinel for host in members)
     wanted["monitoring_postgresql_port"] = any(host.node for host in members)
@@ -74,40 +74,40 @@ def _taken_twice(members, options):
         if port in used:
             yield (
                 f"[MONITORING_PORT_CONFLICT] {label_of(host, variable)}: "
-                f"port {port} is taken by {used[port]} on its machine; write another"
+                f"port {port} is already used by {used[port]} on this machine; choose another port"
             )
         used.setdefault(port, variable)
 
 
-def _problems(host, options, thresholds):
+def _validate_host(host, options, thresholds):
     if not _is_address(host.address()):
         yield (
-            f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_address')}: {host.address()!r} is no address; "
-            "write the one at which Prometheus reaches this machine"
+            f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_address')}: {host.address()!r} is not an IP address; "
+            "set the address at which Prometheus reaches this machine"
         )
     elif ipaddress.ip_address(host.address()).is_loopback:
         label = label_of(host, "monitoring_address")
         yield (
-            f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.address()} is reached from its own machine alone; "
-            "write another"
+            f"[MONITORING_ADDRESS_LOOPBACK] {label}: {host.address()} is a loopback address; "
+            "set an address that other machines can reach"
         )
     for variable in PORTS:
         number = integer(host.get(variable, options), 1)
         if not 1 <= number <= 65535:
             yield f"[VAR_OUT_OF_RANGE] {label_of(host, variable)}: must be from 1 to 65535, not {number}"
-    for variable, pattern, like in (
+    for variable, pattern, example in (
         ("monitoring_scrape_interval", TIME, "15s"),
         ("monitoring_retention", TIME, "30d"),
         ("monitoring_retention_size", f"({SIZE})?", "50GB"),
     ):
         value = host.get(variable, options)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
-            yield f"[VAR_INVALID_FORMAT] {label_of(host, variable)}: must be as {like}, not {value!r}"
+            yield f"[VAR_INVALID_FORMAT] {label_of(host, variable)}: must be a value such as {example}, not {value!r}"
     bind = host.get("monitoring_bind", options)
     if isinstance(bind, str) and not _is_address(bind):
-        yield f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_bind')}: must be an address, not {bind!r}"
+        yield f"[VAR_INVALID_ADDRESS] {label_of(host, 'monitoring_bind')}: must be an IP address, not {bind!r}"
     yield from variables.thresholds(host, "monitoring_thresholds", thresholds)
-    yield from _receivers(host, options)
+    yield from _validate_receivers(host, options)
 
 
 def _is_address(text):
@@ -117,8 +117,8 @@ def _is_address(text):
         return False
 
 
-def _receivers(host, options):
-    """A receiver may hold secrets, so that no value is shown."""
+def _validate_receivers(host, options):
+    """Yield the errors in the receivers and route. Only names are shown, because receivers can contain secrets."""
     receivers = host.get("monitoring_receivers", options)
     if not isinstance(receivers, list):
         return
@@ -127,21 +127,21 @@ def _receivers(host, options):
         if not isinstance(name, str) or not name:
             yield (
                 f"[MONITORING_RECEIVER_UNNAMED] {label_of(host, 'monitoring_receivers')}: "
-                f"entry {number} has no name; write it as in Alertmanager"
+                f"entry {number} has no name; use Alertmanager's receiver format"
             )
         elif names.index(name) < number - 1:
-            yield f"[MONITORING_RECEIVER_DUPLICATE] {label_of(host, 'monitoring_receivers')}: {name!r} is there twice"
+            yield f"[MONITORING_RECEIVER_DUPLICATE] {label_of(host, 'monitoring_receivers')}: {name!r} appears twice"
     route = host.get("monitoring_route", options)
     wanted = route.get("receiver") if isinstance(route, dict) else None
     if wanted is not None and wanted not in names:
         yield (
             f"[MONITORING_RECEIVER_UNKNOWN] {label_of(host, 'monitoring_route')}: "
-            f"receiver {wanted!r} is not among monitoring_receivers"
+            f"receiver {wanted!r} is not defined in monitoring_receivers"
         )
 
 
 def notes(hosts, playing):
-    """Return what is no error and should be known: what is not watched, what this run leaves alone."""
+    """Return warnings about unmonitored servers and skipped machines. `playing` lists the hosts in the play."""
     found = []
     for members in machines(hosts).values():
         prometheus_hosts = [host.name for host in members if host.watches]
@@ -149,12 +149,12 @@ def notes(hosts, playing):
             if prometheus_hosts and host.name in playing and not set(prometheus_hosts) & set(playing):
                 found.append(
                     f"[MONITORING_HOST_SKIPPED] {host.name}: "
-                    f"its machine watches, and is set up in a run with {prometheus_hosts[0]}"
+                    f"skipped, because its machine runs Prometheus; include {prometheus_hosts[0]} in the run"
                 )
         for host in [host for host in members if host.node][1:]:
             found.append(
-                f"[MONITORING_POSTGRESQL_NOT_SCRAPED] {host.name}: its PostgreSQL is not watched; "
-                "the exporter of a machine asks one server"
+                f"[MONITORING_POSTGRESQL_NOT_SCRAPED] {host.name}: this PostgreSQL server is not monitored; "
+                "the exporter scrapes only one server per machine"
             )
     return found
 
@@ -168,61 +168,62 @@ def machines(hosts):
 
 
 def runs(hosts, options, playing):
-    """Return {host: what its machine runs}.
+    """Return {host: the monitoring services on its machine}.
 
-    One of its hosts in the play acts for it (`is_owner`): where the machine watches, one that says how, or none.
+    One host in the play configures each machine (`is_owner`). On a Prometheus machine, it must be in the monitoring
+    group.
     """
     found = {}
     for members in machines(hosts).values():
-        able = [host.name for host in members if host.watches] or [host.name for host in members]
-        acting = next((name for name in able if name in playing), None)
+        candidates = [host.name for host in members if host.watches] or [host.name for host in members]
+        owner = next((name for name in candidates if name in playing), None)
         uris = [host.instance["uri"] for host in members if host.instance]
         uris += [host.sentinel for host in members if host.sentinel]
         for host in members:
             found[host.name] = {
-                "is_owner": host.name == acting,
+                "is_owner": host.name == owner,
                 "address": host.address(),
                 "watches": any(each.watches for each in members),
                 "redis": list(dict.fromkeys(uris)),
                 "shown": next((each.shown for each in members if each.shown), ""),
-                # where the exporter of Redis goes to outside the loopback, which its unit has to let it
+                # Non-loopback addresses that the Redis exporter's unit must allow.
                 "redis_hosts": sorted(
                     host for host in {urlsplit(uri).hostname for uri in uris} if host not in LOOPBACK
                 ),
                 "postgresql": next((each.node for each in members if each.node), None),
-                "listen": {exporter: _endpoint(host, exporter, options) for exporter in EXPORTERS},
+                "listen": {exporter: _format_endpoint(host, exporter, options) for exporter in EXPORTERS},
             }
     return found
 
 
 def targets(hosts, options):
-    """Return {job: [{targets, labels}]}, as Prometheus reads them from files."""
+    """Return {job: [{targets, labels}]} in Prometheus's file_sd format."""
     found: dict = {"node": [], "redis": [], "sentinel": [], "postgresql": []}
     for members in machines(hosts).values():
-        # a Sentinel or an instance may be named by any inventory host; the machine has the name of its first one
-        found["node"].append(_target(members[0], "node", options))
+        # A machine is labelled with the name of its first inventory host.
+        found["node"].append(_build_target(members[0], "node", options))
         found["redis"] += [
-            _target(host, "redis", options, host.instance["uri"], deployment=host.instance["deployment"])
+            _build_target(host, "redis", options, host.instance["uri"], deployment=host.instance["deployment"])
             for host in members
             if host.instance
         ]
         found["sentinel"] += [
-            _target(host, "redis", options, host.sentinel, deployment=(host.instance or {}).get("deployment", ""))
+            _build_target(host, "redis", options, host.sentinel, deployment=(host.instance or {}).get("deployment", ""))
             for host in members
             if host.sentinel
         ]
-        # the exporter of a machine asks one server
+        # The exporter scrapes only one server per machine.
         found["postgresql"] += [
-            _target(host, "postgresql", options, deployment="citus") for host in members if host.node
+            _build_target(host, "postgresql", options, deployment="citus") for host in members if host.node
         ][:1]
     return {job: entries for job, entries in found.items() if entries}
 
 
-def _target(host, exporter, options, uri=None, **labels):
+def _build_target(host, exporter, options, uri=None, **labels):
     target = {"__param_target": uri} if uri else {}
     labels = {name: value for name, value in labels.items() if value}
-    return {"targets": [_endpoint(host, exporter, options)], "labels": {"instance": host.name, **labels, **target}}
+    return {"targets": [_format_endpoint(host, exporter, options)], "labels": {"instance": host.name, **labels, **target}}
 
 
-def _endpoint(host, exporter, options):
+def _format_endpoint(host, exporter, options):
     return str(Endpoint(host.address(), host.get(f"monitoring_{exporter}_port", options)))

@@ -1,4 +1,4 @@
-"""What a scan found in one database: its keys by family, compared with the policy. No server is asked here."""
+"""Aggregate the scanned keys of one database by family, and compare them with the cache policy."""
 
 import heapq
 
@@ -6,17 +6,17 @@ from ..key_names import shape, shown
 
 BIGGEST, SAMPLES, SHAPES, SHAPES_KEPT = 5, 3, 20, 1000
 TENTHS = 10
-# The clocks of a primary and of the replica that is walked may differ, and so does when a time was set and is read.
+# TTL tolerance in milliseconds, for clock skew between the primary and the scanned replica.
 TOLERANCE = 1000
 
 
 class Tally:
-    """Counts pages of keys; `families` is keys.Families of the policy."""
+    """Accumulates statistics from pages of keys. `families` is the policy's key_patterns.Families."""
 
     def __init__(self, policy, families):
         self._of = families.of
-        self._families = {name: _Family(family) for name, family in policy["families"].items()}
-        self._unknown = _Unknown()
+        self._families = {name: _FamilyStats(family) for name, family in policy["families"].items()}
+        self._unknown = _UnknownKeyStats()
 
     def add(self, page):
         for key, ttl, size, kind in page:
@@ -27,15 +27,15 @@ class Tally:
                 self._families[name].add(key, ttl, size, kind)
 
     def summary(self):
-        """Return {keys, bytes, families: {name: ...}, unknown}; keys are text."""
+        """Return {keys, bytes, without_ttl, families: {name: statistics}, unknown}, with key names as text."""
         families = {name: family.summary() for name, family in self._families.items()}
         parts = [*families.values(), unknown := self._unknown.summary()]
         sums = {name: sum(part[name] for part in parts) for name in ("keys", "bytes", "without_ttl")}
         return {**sums, "families": families, "unknown": unknown}
 
 
-class _Kept:
-    """The biggest keys, and a few samples of each kind of what is wrong."""
+class _KeyStats:
+    """Totals, the largest keys, and a few sample keys for each type of policy violation."""
 
     def __init__(self):
         self.keys = self.bytes = self.without = 0
@@ -51,8 +51,8 @@ class _Kept:
         if ttl < 0:
             self.without += 1
 
-    def sample(self, what, key):
-        found = self.samples.setdefault(what, [])
+    def sample(self, violation, key):
+        found = self.samples.setdefault(violation, [])
         if len(found) < SAMPLES:
             found.append(key)
 
@@ -62,11 +62,11 @@ class _Kept:
             "bytes": self.bytes,
             "without_ttl": self.without,
             "biggest": [{"key": shown(key), "bytes": size} for size, key in sorted(self.biggest, reverse=True)],
-            "samples": {what: [shown(key) for key in keys] for what, keys in self.samples.items()},
+            "samples": {violation: [shown(key) for key in keys] for violation, keys in self.samples.items()},
         }
 
 
-class _Family(_Kept):
+class _FamilyStats(_KeyStats):
     def __init__(self, family):
         super().__init__()
         self.family = family
@@ -100,7 +100,7 @@ class _Family(_Kept):
         }
 
 
-class _Unknown(_Kept):
+class _UnknownKeyStats(_KeyStats):
     def __init__(self):
         super().__init__()
         self.shapes = {}
@@ -108,16 +108,16 @@ class _Unknown(_Kept):
     def add(self, key, ttl, size):
         self.count(key, ttl, size)
         name = shape(key)
-        # whoever writes keys without a pattern must not fill the memory of the walk
+        # Limit the memory that keys without a common pattern can use.
         if name not in self.shapes and len(self.shapes) >= SHAPES_KEPT:
             return
-        kept = self.shapes.setdefault(name, [0, 0, key])
-        kept[0] += 1
-        kept[1] += size
+        totals = self.shapes.setdefault(name, [0, 0, key])
+        totals[0] += 1
+        totals[1] += size
 
     def summary(self):
-        most = sorted(self.shapes.items(), key=lambda item: (-item[1][0], item[0]))[:SHAPES]
+        most_common = sorted(self.shapes.items(), key=lambda item: (-item[1][0], item[0]))[:SHAPES]
         patterns = [
-            {"pattern": name, "keys": keys, "bytes": size, "example": shown(key)} for name, (keys, size, key) in most
+            {"pattern": name, "keys": keys, "bytes": size, "example": shown(key)} for name, (keys, size, key) in most_common
         ]
         return {**super().summary(), "patterns": patterns}

@@ -1,7 +1,7 @@
-"""The metrics of a cache as a host tells them by itself: `metrics`, from a timer.
+"""The `metrics` operation, which a timer runs to export key family metrics.
 
-Each instance of a deployment runs it, and one of them is walked. The others take their file away, so that nothing old
-is told. The job and the password are credentials that systemd hands over.
+It runs on every instance, but only the elected one is scanned. The others delete their metrics file so that it cannot
+become stale. The job and the password are systemd credentials.
 """
 
 import json
@@ -16,19 +16,19 @@ from ...redis.local_client import redis
 from . import metrics
 from .survey import survey
 
-# A primary answers the application: it is walked more slowly.
+# Divisor for the scan rate on a primary, which also serves the application.
 PRIMARY = 4
 
 
 def main(_verb, _arguments):
     job = read()
     try:
-        done = run(job)
+        message = run(job)
     except redis.ConnectionError as error:
         remove(job["file"])
-        # that the server is down is told by others
-        done = f"[CACHE_SERVER_UNAVAILABLE] nothing is told: {error}"
-    print(with_context(job["policy"]["deployment"], done), flush=True)
+        # Other alerts cover a server that is down.
+        message = f"[CACHE_SERVER_UNAVAILABLE] no metrics were written: {error}"
+    print(with_context(job["policy"]["deployment"], message), flush=True)
 
 
 def read():
@@ -43,7 +43,7 @@ def _credential(name):
 
 
 def run(job):
-    """Scan the instance if it is elected, and return what was done."""
+    """Scan the instance if it is elected, and return a message for the journal."""
 
     def connect(number):
         return connection.connect(job["addresses"], job["port"], job["password"], job["user"], number)
@@ -51,17 +51,16 @@ def run(job):
     client = connect(0)
     shard = observe_shard(client)
     nodes = with_its_keys(job["nodes"], shard)
-    whose = elect(client.info("replication"), job["host"], nodes)
-    if not whose.mine:
+    election = elect(client.info("replication"), job["host"], nodes)
+    if not election.mine:
         remove(job["file"])
-        return f"[CACHE_SCAN_SKIPPED] {whose.why}"
-    # by plain commands, for which the user needs no right to run scripts
-    found = survey(connect, job["policy"], job["rate"] / (PRIMARY if whose.role == "primary" else 1), "commands")
-    # the same keys have the same name, whoever is walked and whoever is primary
+        return f"[CACHE_SCAN_SKIPPED] {election.why}"
+    # Use plain commands, so that the user needs no permission to run scripts.
+    found = survey(connect, job["policy"], job["rate"] / (PRIMARY if election.role == "primary" else 1), "commands")
+    # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
-    # until it is whole its name does not end in .prom, and the exporter takes no notice
     atomic.write(job["file"], metrics.text(found, job["policy"], time.time(), name))
-    return f"[CACHE_SCAN_KEYS] {whose.why}: {found['walk']['keys']} keys in {found['walk']['seconds']:.1f} s"
+    return f"[CACHE_SCAN_KEYS] {election.why}: {found['walk']['keys']} keys in {found['walk']['seconds']:.1f} s"
 
 
 def remove(path):

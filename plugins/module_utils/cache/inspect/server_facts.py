@@ -1,6 +1,6 @@
-"""What a server says of itself: memory, lookups, connections, its slow log. Numbers as they are, judged elsewhere.
+"""Collect a server's memory, lookup, connection and slow log statistics for the cache report.
 
-Arguments of commands are values of the application and stay out: of a slow command its name is told, and its key.
+Command arguments can contain application data, so only the name and key of a slow command are reported.
 """
 
 import statistics
@@ -11,7 +11,7 @@ from ..key_names import shown
 from .walk import SHA
 
 SLOW_ENTRIES, COMMANDS, PINGS, LINE = 10, 12, 20, 80
-# Counters, of which the difference over an interval is told too.
+# Counters that are also reported as a difference over the sampling interval.
 COUNTERS = {
     "hits": "keyspace_hits",
     "misses": "keyspace_misses",
@@ -40,7 +40,7 @@ GAUGES = {
     "aof": "aof_enabled",
     "aof_status": "aof_last_write_status",
 }
-# Commands whose first argument is a key; of the others the name alone is told.
+# Commands whose first argument is a key. Only the name of other commands is reported.
 _KEYED = """
 append bitcount decr decrby del dump exists expire expireat get getdel getex getrange getset hdel hexists hget
 hgetall hincrby hkeys hlen hmget hmset hscan hset hsetnx hvals incr incrby lindex linsert llen lpop lpush lrange
@@ -52,79 +52,79 @@ KEYED = set(_KEYED.split())
 
 
 def read(client):
-    """Return INFO, with the time at which it was read."""
+    """Return {at, info}: the Unix time and the output of INFO."""
     return {"at": time.time(), "info": client.info("all")}
 
 
 def facts(before, after):
-    """Return what two readings tell: what is so at the second, and what happened between them."""
+    """Return the statistics of the second INFO sample, with the changes since the first under "interval"."""
     info = after["info"]
     gauges = {name: info.get(field) for name, field in {**GAUGES, **COUNTERS}.items()}
     seconds = max(after["at"] - before["at"], 1e-3)
     gauges["hits"] = hits(info)
-    between = {name: info.get(field, 0) - before["info"].get(field, 0) for name, field in COUNTERS.items()}
-    between["hits"] = hits(info) - hits(before["info"])
-    if any(value < 0 for value in between.values()):  # the server was restarted
-        between = dict.fromkeys(COUNTERS, 0)
+    deltas = {name: info.get(field, 0) - before["info"].get(field, 0) for name, field in COUNTERS.items()}
+    deltas["hits"] = hits(info) - hits(before["info"])
+    if any(value < 0 for value in deltas.values()):  # The server was restarted.
+        deltas = dict.fromkeys(COUNTERS, 0)
     cpu = sum(info.get(name, 0) - before["info"].get(name, 0) for name in ("used_cpu_user", "used_cpu_sys"))
     return {
         **gauges,
         "at": int(after["at"]),
         "role": "primary" if info["role"] == "master" else "replica",
-        "keys": sum(db["keys"] for db in _databases(info)),
-        "with_ttl": sum(db["expires"] for db in _databases(info)),
+        "keys": sum(db["keys"] for db in _select_databases(info)),
+        "with_ttl": sum(db["expires"] for db in _select_databases(info)),
         "hit_rate": rate(gauges["hits"], gauges["misses"]),
         "interval": {
             "seconds": round(seconds, 1),
-            **between,
-            "hit_rate": rate(between["hits"], between["misses"]),
+            **deltas,
+            "hit_rate": rate(deltas["hits"], deltas["misses"]),
             "cpu_share": round(max(0.0, cpu) / seconds, 4),
         },
         "by_command": by_command(info),
     }
 
 
-def _databases(info):
+def _select_databases(info):
     return [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
 
 
 def hits(info):
-    """Return the lookups that found something, without those of walks, which the server counts too: PTTL and TYPE."""
+    """Return keyspace_hits without PTTL and TYPE calls, which key scans issue and the server counts as hits."""
     by_scans = sum(info.get(f"cmdstat_{name}", {}).get("calls", 0) for name in ("pttl", "type"))
     return max(0, info.get("keyspace_hits", 0) - by_scans)
 
 
 def rate(found, missed):
-    """Return the share of lookups that found something, None where there were none."""
+    """Return the hit rate from 0 to 1, or None without lookups."""
     return round(found / (found + missed), 4) if found + missed else None
 
 
 def by_command(info):
-    """Return {command: {calls, usec}} of those that took most of the server's time, and of those that are judged."""
+    """Return {command: {calls, usec}} for the most time-consuming commands and those that the advice rules need."""
     found = {
         name[8:]: {"calls": each["calls"], "usec": each["usec"]}
         for name, each in info.items()
         if name.startswith("cmdstat_")
     }
-    most = sorted(found, key=lambda name: -found[name]["usec"])[:COMMANDS]
-    judged = ("keys", "flushdb", "flushall", "del", "unlink", "set", "setex", "psetex", "get", "mget")
-    return {name: found[name] for name in dict.fromkeys([*most, *judged]) if name in found}
+    slowest = sorted(found, key=lambda name: -found[name]["usec"])[:COMMANDS]
+    required = ("keys", "flushdb", "flushall", "del", "unlink", "set", "setex", "psetex", "get", "mget")
+    return {name: found[name] for name in dict.fromkeys([*slowest, *required]) if name in found}
 
 
 def slow_log(client):
-    """Return the newest entries of the slow log, and how many there are; none where the server refuses to tell."""
+    """Return {entries, newest}: the slow log's length and latest entries. Empty if SLOWLOG is denied."""
     try:
-        # by its raw reply: some versions of redis-py put the arguments together
+        # Use the raw reply, because some redis-py versions join the arguments.
         entries = client.execute_command("SLOWLOG", "GET", SLOW_ENTRIES)
         number = int(client.execute_command("SLOWLOG", "LEN"))
     except redis.ResponseError:
         return {"entries": 0, "newest": []}
-    # pages of the walk itself, on a machine that had no time for them
+    # The scan's own script can appear here on an overloaded machine.
     others = [each for each in entries if SHA.encode() not in each[3]]
-    return {"entries": number, "newest": [_slow(each) for each in others]}
+    return {"entries": number, "newest": [_parse_slow_entry(each) for each in others]}
 
 
-def _slow(entry):
+def _parse_slow_entry(entry):
     words = [word if isinstance(word, bytes) else str(word).encode() for word in entry[3]]
     name = shown(words[0]).lower()
     rest = len(words) - 1
@@ -138,34 +138,34 @@ def _slow(entry):
 
 
 def latency(client):
-    """Return {threshold, events, doctor, ping_usec}; the server notes no events while the threshold is 0."""
+    """Return {threshold, events, doctor, ping_usec}. The server records no events while the threshold is 0."""
     threshold = setting(client, "latency-monitor-threshold")
     try:
         events = client.execute_command("LATENCY", "LATEST")
         doctor = client.execute_command("LATENCY", "DOCTOR").decode(errors="replace") if events else ""
     except redis.ResponseError:
         events, doctor = [], ""
-    took = []
+    durations = []
     for _ in range(PINGS):
         began = time.perf_counter()
         client.ping()
-        took.append(time.perf_counter() - began)
+        durations.append(time.perf_counter() - began)
     return {
         "threshold": int(threshold or 0),
         "events": [
             {"event": each[0].decode(), "at": each[1], "latest_ms": each[2], "longest_ms": each[3]} for each in events
         ],
         "doctor": doctor,
-        "ping_usec": round(statistics.median(took) * 1e6),
+        "ping_usec": round(statistics.median(durations) * 1e6),
     }
 
 
 def setting(client, name):
-    """Return a directive of the running server, None where this user may not ask."""
+    """Return the value of a setting, or None if CONFIG GET is denied."""
     try:
-        answer = client.execute_command("CONFIG", "GET", name)
+        reply = client.execute_command("CONFIG", "GET", name)
     except redis.ResponseError:
         return None
-    values = list(answer.values()) if isinstance(answer, dict) else answer[1::2]
+    values = list(reply.values()) if isinstance(reply, dict) else reply[1::2]
     value = values[0] if values else None
     return value.decode() if isinstance(value, bytes) else value

@@ -1,4 +1,4 @@
-"""Scan every database of a server that has keys, and report what is in them."""
+"""Scan all non-empty databases of a server and summarize their keys."""
 
 from ..key_patterns import Families
 from .key_stats import Tally
@@ -6,7 +6,10 @@ from .walk import Scan
 
 
 def survey(connect, policy, rate, by="script"):
-    """Return {walk, databases}. `connect` takes the number of a database and returns a client of it."""
+    """Return {walk: scan statistics, databases: [key statistics]}.
+
+    `connect(number)` returns a client for a database. `rate` is in keys per second. `by` is "script" or "commands".
+    """
     client = connect(0)
     scan = Scan(client, rate, by)
     families = Families(policy)
@@ -31,6 +34,6 @@ def survey(connect, policy, rate, by="script"):
 
 
 def databases(client):
-    """Return the numbers of the databases that have keys, 0 always among them."""
+    """Return the numbers of the non-empty databases, always including 0."""
     found = {int(name[2:]) for name in client.info("keyspace") if name.startswith("db") and name[2:].isdigit()}
     return sorted({0, *found})

@@ -1,7 +1,7 @@
-"""Scan the keyspace of a server: SCAN in small pages, with a pause after each. Nothing is written, no value is read.
+"""Scan a server's keyspace in small, throttled pages, without writing keys or reading values.
 
-A page is one read-only script on the server, which returns its keys with their times to live, sizes and types, packed.
-Where scripts are refused, the same is asked by plain commands, pipelined.
+Each page is one call of a read-only script that returns the keys with their TTLs, sizes and types. If scripts are
+denied, pipelined commands are used instead.
 """
 
 import hashlib
@@ -11,26 +11,26 @@ import time
 from ...redis.local_client import redis
 from .. import node
 
-# A client waits for one page at most, so pages are small: 50 us. With 16 keys a client at this server waits 5 % longer
-# on the mean, with 8 it is 2 % (bench/cache_report.py).
+# Keys per page. A client waits for at most one page, about 50 us. Mean client latency rises by 2% with 8 keys and by 5%
+# with 16 (bench/cache_report.py).
 PAGE = 8
-# Of the server's time the walk takes no more than this, whatever rate it is told; the server says what a page took.
+# Maximum fraction of the server's time that the scan uses, regardless of the requested rate.
 SHARE = 0.15
-LOOK_SECONDS = 0.5
-# Short delays are caught up, longer ones are not: a walk that was held up does not hurry. Between two pages there is
-# always room for others.
-LATE = 0.25
-ROOM = 2
+MEASURE_INTERVAL_SECONDS = 0.5
+# The scan catches up on delays of at most this many seconds.
+MAX_CATCH_UP_SECONDS = 0.25
+# The minimum pause between pages, as a multiple of the server time per page.
+MIN_PAUSE_FACTOR = 2
 TYPES = ("none", "string", "hash", "list", "set", "zset", "stream", "other")
-GONE = ("unknown command", "ERR unknown command")
-# What a script is told at a node of a cluster where a key is another's, or the node is a replica.
-OTHERS = "access a non local key"
+UNKNOWN_COMMAND_ERRORS = ("unknown command", "ERR unknown command")
+# Script error in Redis Cluster if another node owns the key, or if this node is a replica.
+NON_LOCAL_KEY_ERROR = "access a non local key"
 COMMANDS = {
     "script": ("evalsha_ro", "evalsha", "eval_ro", "eval"),
     "commands": ("scan", "pttl", "type", "memory|usage", "memory"),
 }
 
-# A key that ends between SCAN and the questions is left out.
+# Keys that expire between SCAN and PTTL are omitted.
 SCRIPT = """
 local types = {string = 1, hash = 2, list = 3, set = 4, zset = 5, stream = 6}
 local page = redis.call('SCAN', ARGV[1], 'COUNT', ARGV[2])
@@ -51,45 +51,45 @@ RECORD = struct.Struct("<qQII")
 
 
 class Scan:
-    """A scan, and how it went: `keys`, `pages`, `seconds`, `busy` seconds of the server, asked `by` script or not."""
+    """A throttled scan and its statistics: `keys`, `pages`, elapsed `seconds`, and `busy` seconds of server time."""
 
     def __init__(self, client, rate, by="script", share=SHARE, page=PAGE):
         self.client, self.rate, self.by, self.share, self.page = client, rate, by, share, page
         self.keys, self.pages, self.busy, self.seconds = 0, 0, 0.0, 0.0
         version = client.info("server")["redis_version"]
-        # servers before 7.0 have no command for a script that may only read
+        # EVAL_RO and EVALSHA_RO require Redis 7.0.
         self.suffix = "_RO" if int(version.split(".")[0]) >= 7 else ""
-        # until the server has said what a page takes
+        # An estimate, until commandstats provides a measurement.
         self._page_seconds = page * 5e-6
         self._looked = self._stats = None
 
     def pages_of(self, client):
-        """Yield the keys of a client's database, page after page: (key, milliseconds to live or -1, bytes, type)."""
-        begun = due = time.perf_counter()
+        """Yield the keys of the client's database as lists of (key, TTL in milliseconds or -1, bytes, type)."""
+        scan_start = next_page_at = time.perf_counter()
         cursor = 0
         while True:
-            began = time.perf_counter()
+            page_start = time.perf_counter()
             cursor, keys = self._query(client, cursor)
             self.keys += len(keys)
             self.pages += 1
-            self._look(began)
+            self._look(page_start)
             yield keys
             if not cursor:
                 break
-            # a page may have no key at all, and still takes its time
+            # An empty page also costs server time.
             pause = max(max(len(keys), self.page / 4) / self.rate, self._page_seconds / self.share)
-            due = max(due, began - LATE) + pause
-            time.sleep(max(ROOM * self._page_seconds, due - time.perf_counter()))
-        self.seconds += time.perf_counter() - begun
+            next_page_at = max(next_page_at, page_start - MAX_CATCH_UP_SECONDS) + pause
+            time.sleep(max(MIN_PAUSE_FACTOR * self._page_seconds, next_page_at - time.perf_counter()))
+        self.seconds += time.perf_counter() - scan_start
         self._look(None)
 
     def _look(self, now):
-        """Ask the server now and then how long its pages take."""
-        if now is not None and self._looked is not None and now - self._looked < LOOK_SECONDS:
+        """Periodically measure the server time per page from INFO commandstats."""
+        if now is not None and self._looked is not None and now - self._looked < MEASURE_INTERVAL_SECONDS:
             return
         records = self.client.info("commandstats")
-        mine = [records[f"cmdstat_{name}"] for name in COMMANDS[self.by] if f"cmdstat_{name}" in records]
-        spent, pages = sum(each["usec"] for each in mine) / 1e6, self.pages
+        scan_stats = [records[f"cmdstat_{name}"] for name in COMMANDS[self.by] if f"cmdstat_{name}" in records]
+        spent, pages = sum(each["usec"] for each in scan_stats) / 1e6, self.pages
         if self._stats and self._stats[0] == self.by and pages > self._stats[2]:
             used = max(0.0, spent - self._stats[1])
             self._page_seconds = used / (pages - self._stats[2])
@@ -101,10 +101,10 @@ class Scan:
             try:
                 return self._by_script(client, cursor)
             except redis.ResponseError as error:
-                if OTHERS in str(error):
+                if NON_LOCAL_KEY_ERROR in str(error):
                     return self._by_commands(client, cursor)
-                # to this user, or taken away by rename-command
-                refused = isinstance(error, redis.exceptions.NoPermissionError) or str(error).startswith(GONE)
+                # Denied by the ACL, or disabled with rename-command.
+                refused = isinstance(error, redis.exceptions.NoPermissionError) or str(error).startswith(UNKNOWN_COMMAND_ERRORS)
                 if not refused:
                     raise
                 self.by = "commands"
@@ -128,15 +128,15 @@ class Scan:
         for name in names:
             pipeline.pttl(name).memory_usage(name).type(name)
         try:
-            answers = iter(pipeline.execute())
+            replies = iter(pipeline.execute())
         except redis.ResponseError as error:
             if not node.redirects(error):
                 raise
-            # from now on this connection may read at a replica; a key that is on its way to another node is left out
+            # Retry with READONLY, which allows reads on a replica. Keys that have migrated to another node are omitted.
             commands = [(command, name) for name in names for command in ("PTTL", "MEMORY USAGE", "TYPE")]
-            answers = iter(node.answers(client, commands))
+            replies = iter(node.answers(client, commands))
         found = []
-        for name, ttl, size, kind in zip(names, *[answers] * 3):
+        for name, ttl, size, kind in zip(names, *[replies] * 3):
             if ttl != -2 and size is not None:
                 kind = kind.decode()
                 found.append((name, ttl, size, kind if kind in TYPES else "other"))

@@ -1,4 +1,4 @@
-"""How far the filling of each family is: a file that is replaced whole, so that a killed run leaves a good one."""
+"""Store the warming progress of each family. The file is replaced atomically, so it survives a killed run."""
 
 import json
 import os
@@ -8,12 +8,12 @@ from ...host import atomic
 
 
 def write(path, positions):
-    """Replace a file by these data."""
+    """Atomically replace a file with JSON."""
     write_text(path, json.dumps(positions))
 
 
 def write_text(path, text, mode=0o644):
-    """Replace a file by this text. What others may not read is of the folder's owner, as root writes for units."""
+    """Atomically replace a file. A private file written by root gets the directory's owner, so units can read it."""
     owner = None
     if not mode & 0o004 and os.geteuid() == 0:
         folder = os.stat(os.path.dirname(path))
@@ -22,7 +22,7 @@ def write_text(path, text, mode=0o644):
 
 
 def read(path):
-    """Return the data of a file; none where there is no such file, or where it is not whole."""
+    """Return the content of a JSON file, or {} if it is missing or invalid."""
     try:
         with open(path, encoding="utf-8") as file:
             return json.load(file)
@@ -31,25 +31,25 @@ def read(path):
 
 
 class Checkpoint:
-    """The positions of families. One counts while source and server are the same and no key can have ended.
+    """The resume position of each family, valid while source and server are unchanged and no key can have expired.
 
-    `server` is the identity of its run: one that has restarted may have lost what was written.
+    `server` is the server's run ID. A restarted server may have lost the keys.
     """
 
     def __init__(self, path, server="", now=time.time):
         self._path, self.server, self._now, self._began = path, server, now, {}
 
     def position(self, name, digest, shortest):
-        """Return where to go on, None for the start; `shortest` is the shortest life of a key in seconds."""
+        """Return the resume position, or None to start over. `shortest` is the minimum TTL in seconds."""
         positions = self._valid(read(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
     def first(self, name):
-        """Return the first keys of a family that has a position: where one is missing, others may be."""
+        """Return the first keys written for a family. If one is missing, the position cannot be trusted."""
         return read(self._path).get(name, {}).get("first", [])
 
     def begin(self, name):
-        """A family begins anew, and its keys live from now on."""
+        """Discard a family's position and record the start time, from which expiry is calculated."""
         self.drop(name)
         self._began[name] = self._now()
 
@@ -62,7 +62,7 @@ class Checkpoint:
             "first": list(first),
         }
         positions[name] = {**before, "position": list(position)}
-        # the key of a session is what somebody logs in with
+        # Key names can be secret, for example session IDs.
         write_text(self._path, json.dumps(positions), mode=0o600)
 
     def drop(self, name):

@@ -1,4 +1,4 @@
-"""Fill one key family from its source: in batches, at a pace, within the server's memory, to be gone on with later."""
+"""Warm one key family from its source, in resumable batches and within rate and memory limits."""
 
 import collections
 import time
@@ -11,27 +11,27 @@ from .slots import Slots
 from .sources import Broken, Failed, Gone
 
 BATCH, BATCH_BYTES = 1000, 1 << 18
-# Where so many first keys are all there, a run after a restart or a failover takes the family for warm.
+# After a restart or failover, a family counts as warm if this many leading keys all exist.
 PROBED = 1000
-# So many first keys are remembered, and have to be there where a family is gone on with.
+# This many leading keys are stored in the checkpoint, and must exist for a run to resume.
 FIRST = 20
-# After so many rows it is asked whether the run is to end.
-CHECKED = 1000
+# Rows between checks for cancellation.
+STOP_CHECK_ROWS = 1000
 SHOWN = 3
 
 
 class Stopped(Exception):
-    """The run is to end, and why."""
+    """The run was cancelled or timed out."""
 
 
 def report_of(name):
-    """Return the report of a family that has not begun."""
+    """Return the initial report for a family."""
     counts = dict.fromkeys(("read", "written", "kept", "others", "moved", "empty", "failed"), 0)
     return {"family": name, "state": "waiting", "why": "", **counts, "from": 0, "seconds": 0.0, "wrong": []}
 
 
 class Filling:
-    """One family on its way; `on_report` is called with its report as it goes, `stops` says why the run is to end."""
+    """Warms one family. `on_report(report)` receives progress, and `stops()` returns a reason to stop, or ""."""
 
     def __init__(self, connection, report, family, options, checkpoint=None, on_report=None, stops=None, probe=False):
         self._connection, self.report, self._family = connection, report, family
@@ -39,7 +39,7 @@ class Filling:
         self._memory, self._pace = Memory(connection, options["memory"]), Pace(options["rate"])
         self._size = self._pace.batch(BATCH)
         self._batch, self._cost, self._bytes = [], 0, 0
-        # (commands, the position behind them) of batches that the server has, and whose replies have not been read
+        # (command count, source position) of each batch whose replies have not been read.
         self._sent: collections.deque = collections.deque()
         self._saved = time.monotonic()
         self._source: typing.Any = None
@@ -47,7 +47,7 @@ class Filling:
         self._position, self._whole, self._first = None, True, []
 
     def run(self, source):
-        """Fill from a source, to its end or to where it cannot go on; the report says which."""
+        """Warm the family from a source. Return the report, whose `state` and `why` give the outcome."""
         report, began = self.report, time.monotonic()
         report["state"] = "filling"
         try:
@@ -63,7 +63,7 @@ class Filling:
         except OSError as error:
             end = ("interrupted", f"[CACHE_WARM_CONNECTION_LOST] the connection to the server was lost ({error})")
         except Refused as error:
-            end = end_of(str(error)) or ("failed", f"[CACHE_WARM_COMMAND_REJECTED] the server answers {error}")
+            end = end_of(str(error)) or ("failed", f"[CACHE_WARM_COMMAND_REJECTED] the server returned {error}")
         except _Ended as ended:
             end = ended.args
         finally:
@@ -84,8 +84,8 @@ class Filling:
         report["from"] = start[0] if start else 0
         for row, position in self._source.rows(start):  # noqa: B007 - the last one is needed
             report["read"] += 1
-            if not report["read"] % CHECKED:
-                # also where nothing is there to be sent
+            if not report["read"] % STOP_CHECK_ROWS:
+                # Check here too, because skipped rows never trigger a send.
                 self._goes_on()
             try:
                 if row.__class__ is Broken:
@@ -111,26 +111,26 @@ class Filling:
         self._answers()
 
     def _start(self):
-        """Return where to go on; None for the start, also where what was written is gone (FLUSHDB)."""
-        marks, name = self._checkpoint, self.report["family"]
-        if not marks:
+        """Return the resume position, or None to start over, for example after FLUSHDB."""
+        checkpoints, name = self._checkpoint, self.report["family"]
+        if not checkpoints:
             return None
-        start = marks.position(name, self._slots.digest(self._source), shortest_life(self._family))
-        first = marks.first(name) if start else []
+        start = checkpoints.position(name, self._slots.digest(self._source), shortest_life(self._family))
+        first = checkpoints.first(name) if start else []
         if first and not missing(self._connection, first):
             return start
-        marks.begin(name)
+        checkpoints.begin(name)
         return None
 
     def _awake(self):
-        """A server closes a connection that is idle (`timeout`), as this one is while a query works: connect anew."""
+        """Reconnect if the server's `timeout` closed the idle connection during a slow source query."""
         if not self._connection.idle():
             return
         self._answers()
-        marks = self._checkpoint
-        if self._connection.revived() and marks and self._connection.info("server")["run_id"] != marks.server:
+        checkpoints = self._checkpoint
+        if self._connection.revived() and checkpoints and self._connection.info("server")["run_id"] != checkpoints.server:
             raise _Ended(
-                "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server has restarted; the next run begins anew"
+                "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run starts over"
             )
 
     def _goes_on(self):
@@ -139,7 +139,7 @@ class Filling:
             raise Stopped(why)
 
     def _send(self, position):
-        """Send the batch, then read the answers to the one before it: the server works while rows are packed."""
+        """Send the batch, then read the previous batch's replies, so that the server works while rows are encoded."""
         self._goes_on()
         if self._batch:
             self._awake()
@@ -147,7 +147,7 @@ class Filling:
                 self._answers()
                 self._memory.look()
             if not self._memory.take(self._cost):
-                raise _Ended("full", f"[CACHE_WARM_MEMORY_LIMIT] memory: {self._memory.text}")
+                raise _Ended("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
@@ -158,25 +158,25 @@ class Filling:
             self._save()
 
     def _answers(self, left=0):
-        """Read the answers to all batches but so many."""
+        """Read replies until at most `left` batches are outstanding."""
         while len(self._sent) > left:
             self._counted(*self._sent.popleft())
             if self._probe and not self.report["written"] and self.report["kept"] >= PROBED:
-                raise _Ended("warm", f"[CACHE_ALREADY_WARM] its first {self.report['kept']} keys are all there")
+                raise _Ended("warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present")
 
     def _drain(self):
-        """Read what is still on the wire: the next command on this connection would take it for its own answer."""
+        """Read the outstanding replies, which the next command would otherwise mistake for its own."""
         while self._sent:
             try:
                 self._counted(*self._sent.popleft())
             except _Ended:
-                # the first one said why
+                # The first error has already been reported.
                 continue
             except OSError:
                 self._sent.clear()
 
     def _counted(self, count, position):
-        """Count the answers to a batch; the first one that says so ends the family."""
+        """Count the replies to a batch. Raises _Ended at the first fatal error."""
         lines = self._connection.lines(count)
         written = lines.count(b"+OK") + lines.count(b":1")
         kept = lines.count(b"$-1") + lines.count(b":0")
@@ -195,12 +195,12 @@ class Filling:
             return
         end = end_of(text)
         if end:
-            # what comes behind is counted, and the next run begins before what was refused
+            # Later replies are still counted, but the next run resumes before the rejected batch.
             self._whole = False
             raise _Ended(*end)
-        self._wrong(f"[CACHE_WARM_COMMAND_REJECTED] the server answers {text}")
+        self._wrong(f"[CACHE_WARM_COMMAND_REJECTED] the server returned {text}")
         if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
-            raise _Ended("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server refuses every key: {text}")
+            raise _Ended("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
 
     def _wrong(self, text):
         self.report["failed"] += 1
@@ -216,7 +216,7 @@ class Filling:
             self._on_report(self.report)
 
     def _end(self, state, why=""):
-        """Leave the family in a state; one that was interrupted is gone on with, any other begins anew."""
+        """Record the final state. Only an interrupted family keeps its checkpoint."""
         if state == "interrupted":
             self._save()
         elif self._checkpoint:
@@ -225,4 +225,4 @@ class Filling:
 
 
 class _Ended(Exception):
-    """The family ends here: (state, why)."""
+    """Stops warming the family. The arguments are (state, message)."""

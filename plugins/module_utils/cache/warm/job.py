@@ -1,8 +1,8 @@
-"""Fill the families of one instance, one after the other: from a timer, after a restart or failover, from a playbook.
+"""Warm the families of one instance in sequence.
 
-A job is {host, port, user, password, families, database, rate, memory, seconds}; `families` as in a policy, `database`
-with its password and, in seconds, how long a statement may take; `seconds`, if there, is for all of it.
-The folder of an instance holds its lock and checkpoints.
+A job is {host, port, user, password, families, database, rate, memory, seconds}. `families` has the policy's format.
+`database` includes the password and the statement timeout in `seconds`. The job's optional `seconds` limits the whole
+run. The instance's state directory holds its lock and checkpoints.
 """
 
 import contextlib
@@ -17,33 +17,33 @@ from . import fill as warm
 from .commands import Packer, Unfit, missing
 from .slots import Slots
 
-# What a run after a restart or a failover waits for the server.
+# Seconds that warming after a restart or failover waits for the lock.
 LOADS = 600
 
 
 class Busy(Exception):
-    """Another run fills this instance."""
+    """Another run is warming this instance."""
 
 
 @contextlib.contextmanager
 def locked(folder, seconds=0):
-    """Hold the lock of an instance; wait so long for it. Yields its descriptor."""
+    """Hold the instance's lock and yield its descriptor. Raises Busy after waiting for `seconds`."""
     descriptor = os.open(os.path.join(folder, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
-        # the user of the units takes it too, whatever the umask of the session that has made it
+        # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
-    until = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
     try:
         with contextlib.suppress(PermissionError):
-            # one that a module of Ansible made as root is opened by the units too
+            # The units also open a lock that an Ansible module created as root.
             os.fchmod(descriptor, 0o644)
         while True:
             try:
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break
             except BlockingIOError as error:
-                if time.monotonic() >= until:
-                    raise Busy("[CACHE_WARM_LOCKED] another run fills this cache") from error
+                if time.monotonic() >= deadline:
+                    raise Busy("[CACHE_WARM_LOCKED] another run is warming this cache") from error
                 time.sleep(0.2)
         yield descriptor
     finally:
@@ -51,7 +51,7 @@ def locked(folder, seconds=0):
 
 
 def connect(job, seconds=30):
-    """Return a connection to the instance. Raises ConnectionError or Refused with a sentence of why."""
+    """Return a connection to the instance. Raises OSError or resp.Refused with a coded message."""
     connection = None
     try:
         connection = resp.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
@@ -60,7 +60,7 @@ def connect(job, seconds=30):
         if connection:
             connection.close()
         raise type(error)(
-            f"[CACHE_SERVER_UNAVAILABLE] the server on {job['host']} port {job['port']} refuses: {error}"
+            f"[CACHE_SERVER_UNAVAILABLE] cannot connect to {job['host']} port {job['port']}: {error}"
         ) from error
     return connection
 
@@ -68,26 +68,26 @@ def connect(job, seconds=30):
 def limited(job, stops=None):
     """Return a function that returns the reason to stop (cancellation or timeout), or '' to continue."""
     seconds = job.get("seconds")
-    until = float("inf") if seconds is None else clock() + seconds
+    deadline = float("inf") if seconds is None else clock() + seconds
 
-    def ends():
+    def get_stop_reason():
         if stops and stops():
             return "[CACHE_WARM_CANCELLED] the run was cancelled"
-        if clock() >= until:
-            return f"[CACHE_WARM_TIMEOUT] the {seconds} s that cache_warm_seconds leaves are over; the next run goes on"
+        if clock() >= deadline:
+            return f"[CACHE_WARM_TIMEOUT] timed out after the {seconds} s left of cache_warm_seconds; rerun to resume"
         return ""
 
-    return ends
+    return get_stop_reason
 
 
 def run(job, folder, on_report=None, stops=None, probe=False):
-    """Fill every family of a job; return {reports, evicted}. A server that is no primary is not filled.
+    """Warm all families of a job. Return {reports, evicted, primary}, with `slots` on a primary. Skips a replica.
 
-    `on_report` is called with all reports as they change.
+    `on_report` receives the result whenever it changes. With `probe`, families that are already warm are skipped.
     """
     reports = [warm.report_of(name) for name in job["families"]]
     result = {"reports": reports, "evicted": 0, "primary": True}
-    ends = limited(job, stops)
+    get_stop_reason = limited(job, stops)
     report_all = (lambda _report: on_report(result)) if on_report else None
     connection = connect(job)
     try:
@@ -96,20 +96,20 @@ def run(job, folder, on_report=None, stops=None, probe=False):
             return result
         result["slots"] = Slots(connection).texts()
         before = int(connection.info("stats")["evicted_keys"])
-        marks = checkpoint.Checkpoint(os.path.join(folder, "checkpoint.json"), connection.info("server")["run_id"])
+        checkpoints = checkpoint.Checkpoint(os.path.join(folder, "checkpoint.json"), connection.info("server")["run_id"])
         for report, family in zip(reports, job["families"].values()):
             try:
                 source = sources.source_of(family, job["database"])
             except sources.Failed as error:
                 report.update(state="failed", why=str(error))
                 continue
-            filling = warm.Filling(connection, report, family, job, marks, report_all, ends, probe)
-            filling.run(source)
+            warmer = warm.Filling(connection, report, family, job, checkpoints, report_all, get_stop_reason, probe)
+            warmer.run(source)
             if report["state"] in ("interrupted", "full"):
                 for rest in reports[reports.index(report) + 1 :]:
                     rest.update(state=report["state"], why=report["why"])
                 break
-        # the reports are worth more than this figure, which a server that has restarted counts anew
+        # The eviction count is optional, and a restart resets the server's counter.
         with contextlib.suppress(OSError, resp.Refused, KeyError, ValueError):
             result["evicted"] = max(0, int(connection.info("stats")["evicted_keys"]) - before)
     finally:
@@ -118,9 +118,9 @@ def run(job, folder, on_report=None, stops=None, probe=False):
 
 
 def look(job, samples):
-    """Return [{family, rows, certain, probed, missing, why}] of what a run would fill; it writes nothing.
+    """Return [{family, rows, certain, probed, missing, why}] for check mode, or None on a replica.
 
-    `samples` are {family: {rows, keys}} of files that are not here; None stands for a server that is no primary.
+    `samples` is {family: {rows, keys}} for source files that are not on this host.
     """
     connection, found = connect(job), []
     try:

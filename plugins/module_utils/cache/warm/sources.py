@@ -1,7 +1,7 @@
-"""Where the rows of a family come from: a file of JSON lines, or a query against PostgreSQL that can only read.
+"""Row sources for cache warming: a JSON Lines file or a read-only PostgreSQL query.
 
-A source yields (row, position) and goes on at a position that it has yielded before. Its `digest` says whether it is
-still the same.
+`rows(position)` yields (row, position) and resumes after a previously yielded position. `digest` changes when the
+source does.
 """
 
 import contextlib
@@ -12,25 +12,25 @@ import re
 from ..key_patterns import Pattern
 
 ROWS_AT_ONCE = 2000
-# What psycopg2 takes for a parameter; %% is a percent sign.
+# psycopg2's parameter syntax, in which %% is a literal percent sign.
 PARAMETER = re.compile(r"%(?:%|\((\w+)\)s|.?)", re.DOTALL)
 
-# Where brackets and words of a query mean nothing: its comments, texts and quoted names.
+# SQL comments, string literals and quoted identifiers.
 QUOTED = re.compile(
     r"""--[^\n]*|/\*.*?\*/|\be'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|\$(\w*)\$.*?\$\1\$""", re.DOTALL | re.IGNORECASE
 )
 
 
 class Failed(Exception):
-    """A source that cannot be read, and why."""
+    """A source cannot be read."""
 
 
 class Gone(Failed):
-    """A source that was lost while it was read: the next run goes on."""
+    """The connection to a source was lost. The next run resumes."""
 
 
 def source_of(family, database):
-    """Return the source of a family; `family["warm"]` has `path` where the file lies on this host, or `sql`."""
+    """Return a family's source. `family["warm"]` has either `sql` or the `path` of a file on this host."""
     warm = family["warm"]
     if warm.get("sql"):
         return Query(family, database)
@@ -59,21 +59,21 @@ class File:
                 try:
                     row = json.loads(line)
                 except ValueError as error:
-                    row = Broken(f"[CACHE_ROW_INVALID_JSON] is no JSON: {error}")
-                yield row if row.__class__ is dict else _no_object(row), (count, offset)
+                    row = Broken(f"[CACHE_ROW_INVALID_JSON] is not valid JSON: {error}")
+                yield row if row.__class__ is dict else _mark_invalid(row), (count, offset)
 
     def count(self):
-        """Return how many rows there are, and whether that is certain."""
+        """Return (row count, True), because the count is exact."""
         with open(self.path, "rb") as file:
             return sum(not line.isspace() for line in file), True
 
 
 class Broken(str):
-    """What stands in place of a row that cannot be read: why."""
+    """An error message that is yielded in place of an unreadable row."""
 
 
-def _no_object(row):
-    return row if isinstance(row, Broken) else Broken("[CACHE_ROW_NOT_OBJECT] is no JSON object")
+def _mark_invalid(row):
+    return row if isinstance(row, Broken) else Broken("[CACHE_ROW_NOT_OBJECT] is not a JSON object")
 
 
 def digest_of_file(path):
@@ -86,14 +86,14 @@ def digest_of_file(path):
 
 
 class Query:
-    """Rows of a query. A position is (rows,); a query without an order of its own has none that could be gone on at."""
+    """An SQL query. A position is (rows,). Only a query with ORDER BY can be resumed."""
 
     def __init__(self, family, database):
         warm = family["warm"]
         self._names = [*Pattern(family["key"]).names, "value"]
         self._parameters = warm.get("parameters") or None
         self._database = database
-        # every column as text of the server's own; what is no query alone is refused by the server at the bracket
+        # PostgreSQL casts each column to text. The subquery makes it reject anything but a single query.
         columns = ", ".join(f'q."{name}"::text' for name in self._names)
         self.text = f"SELECT {columns} FROM (\n{warm['sql'].strip().rstrip(';')}\n) q"
         self.can_go_on = ordered(warm["sql"])
@@ -111,16 +111,16 @@ class Query:
                     yield dict(zip(self._names, values)), (count,)
 
     def count(self):
-        """Return how many rows the server expects, and that this is not certain."""
+        """Return (the planner's row estimate, False), because the count is not exact."""
         with self._connection() as connection, connection.cursor() as cursor:
             cursor.execute(f"EXPLAIN (FORMAT JSON) {self.text}", self._parameters)
             return int(cursor.fetchone()[0][0]["Plan"]["Plan Rows"]), False
 
     @contextlib.contextmanager
     def _connection(self):
-        """A connection whose transactions can only read, whatever the role may."""
+        """Yield a connection that is read-only regardless of the role's privileges."""
         try:
-            import psycopg2  # a host that fills from files has no need of it
+            import psycopg2  # Not needed on hosts that warm from files.
         except ImportError as error:
             raise Failed("[HOST_PYTHON_LIBRARY_MISSING] python3-psycopg2 is not installed on this host") from error
         database = self._database
@@ -134,12 +134,13 @@ class Query:
                 sslmode=database["sslmode"],
                 connect_timeout=10,
                 application_name="cistern-cache-warm",
-                # only where it is wanted: a root certificate makes libpq verify at `require` too
+                # Only if configured: with a root certificate, libpq also verifies in `require` mode.
                 **({"sslrootcert": database["sslrootcert"]} if database.get("sslrootcert") else {}),
             )
         except psycopg2.Error as error:
             raise Failed(
-                f"[CACHE_WARM_DATABASE_UNAVAILABLE] the database at {database['host']} refuses: {sentence(error)}"
+                f"[CACHE_WARM_DATABASE_UNAVAILABLE] cannot connect to the database at {database['host']}: "
+                f"{sentence(error)}"
             ) from error
         try:
             connection.set_session(readonly=True, isolation_level="REPEATABLE READ")
@@ -150,25 +151,25 @@ class Query:
         except psycopg2.OperationalError as error:
             lost = connection.closed and not getattr(error, "pgcode", None)
             raise (Gone if lost else Failed)(
-                f"[CACHE_WARM_QUERY_FAILED] the database says: {sentence(error)}"
+                f"[CACHE_WARM_QUERY_FAILED] the query failed: {sentence(error)}"
             ) from error
         except psycopg2.Error as error:
-            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the database says: {sentence(error)}") from error
+            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the query failed: {sentence(error)}") from error
         finally:
             connection.close()
 
 
 def sentence(error):
-    """Return what an error of the database says, on one line, without what shows the query again."""
+    """Return a database error on one line, without the parts that quote the query."""
     text = str(error).strip() or error.__class__.__name__
     return " ".join(re.split(r"\nLINE \d|\nCONTEXT|\nQUERY", text)[0].split()).rstrip(".")
 
 
 def ordered(sql):
-    """Whether the whole query has an ORDER BY. One in brackets orders an aggregate, a window or a part."""
+    """Return whether the query has a top-level ORDER BY, ignoring any in parentheses."""
     bare, depth = QUOTED.sub(" ", sql), 0
     if re.search(r"/\*|\*/|['\"]", bare):
-        # comments within comments, which are not worth a parser
+        # Nested comments are not parsed, so assume that the query is unordered.
         return False
     for found in re.finditer(r"[()]|\border\s+by\b", bare, re.IGNORECASE):
         depth += {"(": 1, ")": -1}.get(found[0], 0)
@@ -178,6 +179,6 @@ def ordered(sql):
 
 
 def parameters_of(sql):
-    """Return (the names of the parameters in a query, whether it has a percent sign that is none)."""
+    """Return (parameter names, whether the query contains an unescaped percent sign)."""
     found = list(PARAMETER.finditer(sql))
     return [each[1] for each in found if each[1]], any(not each[1] and each[0] != "%%" for each in found)

@@ -1,7 +1,7 @@
-"""Fill a cache after its server has restarted or become primary: asks the server every two seconds who it is.
+"""Warm a cache after its server restarts or becomes primary, by polling its run ID and role.
 
-Whatever restarts or promotes a server, an operator, a crash, a reboot, Sentinel, playbooks/redis_failover.yml, is seen
-here, where no unit has to be tied to another's and the hooks of Sentinel stay the operator's.
+Polling detects every cause (a crash, a reboot, Sentinel, a manual switchover) without unit dependencies, and leaves
+Sentinel's script hooks to the operator.
 """
 
 import os
@@ -15,12 +15,12 @@ EVERY = 2
 
 
 def seen(connection):
-    """Return what tells one run and one part of a server from another."""
+    """Return {run_id, primary} for the server."""
     return {"run_id": connection.info("server")["run_id"], "primary": connection.primary()}
 
 
 def occasion(before, now):
-    """Return what has happened to a server: restart, failover, or None. What is no primary is not filled. Pure."""
+    """Return "restart", "failover" or None for two observations of a server. Always None for a replica."""
     if not now["primary"] or not before:
         return None
     if not before["primary"]:
@@ -29,9 +29,9 @@ def occasion(before, now):
 
 
 def watch(job, folder, fill, stops=lambda: False, sleep=time.sleep):
-    """Call `fill(occasion)` at each; what was seen last is on disk, so a reboot of the machine is a restart too.
+    """Call `fill(trigger)` after each restart or failover. The last state is stored on disk, to detect reboots.
 
-    An occasion counts as seen when it has been answered: a filling that is killed is begun again.
+    The state is updated only after `fill` returns True, so warming that was killed is repeated.
     """
     path, connection = os.path.join(folder, "seen.json"), None
     before = checkpoint.read(path)
@@ -40,12 +40,12 @@ def watch(job, folder, fill, stops=lambda: False, sleep=time.sleep):
             connection = connection or warm_job.connect(job)
             now = seen(connection)
             if now != before:
-                found = occasion(before, now)
-                if found is None or fill(found):
+                trigger = occasion(before, now)
+                if trigger is None or fill(trigger):
                     before = now
                     checkpoint.write(path, now)
         except (OSError, resp.Refused):
-            # it is down, or loads its data; the supervisor of the server says so, not this
+            # The server is down or loading. Other services report that.
             if connection:
                 connection.close()
             connection = None

@@ -1,4 +1,4 @@
-"""A filling that goes on by itself, as a process of its own, while short runs look how far it is."""
+"""Run cache warming in a detached process, which short module calls poll for progress."""
 
 import contextlib
 import os
@@ -12,12 +12,12 @@ from ...redis import resp
 from . import checkpoint
 from . import job as warm_job
 
-# How long somebody may take to ask for its last word, in seconds.
+# Seconds to keep the result of a finished job.
 KEPT = 3600
 
 
 class Lost(Exception):
-    """A filling that has ended without a word."""
+    """A warming job ended without a result."""
 
 
 def path_of(folder, name):
@@ -25,10 +25,10 @@ def path_of(folder, name):
 
 
 def start(job, folder):
-    """Start it and return its name, under which it tells how far it is. Raises Busy where another one runs."""
+    """Start a job and return its ID. Raises Busy if another job is running."""
     name = uuid.uuid4().hex
     with warm_job.locked(folder):
-        # the last words of those that nobody followed to their end
+        # Remove old results that were never collected.
         for each in os.listdir(folder):
             path = os.path.join(folder, each)
             if each.startswith("job-") and time.time() - os.stat(path).st_mtime > KEPT:
@@ -39,7 +39,7 @@ def start(job, folder):
         if child:
             os.waitpid(child, 0)
             return name
-        # a grandchild in a session of its own, which nobody waits for and whose lock is that of this block
+        # Double fork into a new session. The grandchild inherits the lock.
         os.setsid()
         if os.fork():
             os._exit(0)
@@ -53,10 +53,10 @@ def start(job, folder):
 
 
 def _detach():
-    nothing = os.open(os.devnull, os.O_RDWR)
+    devnull = os.open(os.devnull, os.O_RDWR)
     for number in range(3):
-        os.dup2(nothing, number)
-    sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115 - for the rest of it
+        os.dup2(devnull, number)
+    sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115 - open until exit
 
 
 def _run(job, folder, path):
@@ -73,14 +73,17 @@ def _run(job, folder, path):
     except (OSError, resp.Refused) as error:
         why = with_default("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
-    except Exception as error:  # noqa: BLE001 - nobody sees its output
+    except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded
         why = f"[CACHE_WARM_INTERNAL_ERROR] {type(error).__name__}: {error}"
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
         raise
 
 
 def follow(folder, name, until):
-    """Wait until it has ended, or so long; return its state. The last one is returned once."""
+    """Wait until the job ends or the monotonic time `until`, and return its state. Raises Lost.
+
+    The final state is deleted when it is returned.
+    """
     path = path_of(folder, name)
     while True:
         state = checkpoint.read(path)
@@ -88,41 +91,40 @@ def follow(folder, name, until):
             os.unlink(path)
             return state
         if not state:
-            raise Lost("[CACHE_WARM_JOB_UNKNOWN] there is no filling called so")
-        if state["pid"] and not _runs(state["pid"]) and not checkpoint.read(path).get("ended"):
+            raise Lost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
+        if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read(path).get("ended"):
             os.unlink(path)
-            raise Lost("[CACHE_WARM_KILLED] the filling was killed; the next run goes on where it was")
+            raise Lost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
         if time.monotonic() >= until:
             return state
         time.sleep(0.1)
 
 
 def stop(folder, name):
-    """Let it end; it ends behind its present batch."""
+    """Signal a job to stop after its current batch."""
     state = checkpoint.read(path_of(folder, name))
     if state.get("pid"):
-        # it may have ended meanwhile
         with contextlib.suppress(ProcessLookupError):
             os.kill(state["pid"], signal.SIGTERM)
 
 
 def end(folder, names):
-    """Let fillings end, and wait for them."""
+    """Stop the jobs, and wait up to ten seconds for each."""
     for name in names:
         stop(folder, name)
         follow(folder, name, time.monotonic() + 10)
 
 
 def running(folder):
-    """Return the names of those that run, none where nothing was ever filled."""
+    """Return the IDs of the running jobs."""
     if not os.path.isdir(folder):
         return []
     found = [name[4:-5] for name in os.listdir(folder) if name.startswith("job-")]
     state = {name: checkpoint.read(path_of(folder, name)) for name in found}
-    return [name for name, each in state.items() if each.get("pid") and not each["ended"] and _runs(each["pid"])]
+    return [name for name, each in state.items() if each.get("pid") and not each["ended"] and _is_running(each["pid"])]
 
 
-def _runs(pid):
+def _is_running(pid):
     try:
         os.kill(pid, 0)
     except ProcessLookupError:

@@ -1,4 +1,4 @@
-"""Servers of Redis that do not run now and come with the next boot: their ports and folders. Reads only."""
+"""Find the ports and data directories of Redis servers that systemd starts at boot."""
 
 import glob
 import os
@@ -11,29 +11,29 @@ ENABLED = "/etc/systemd/system/*.wants/*.service"
 
 
 def observe(ours, folders, pattern=ENABLED):
-    """Return [{unit, program, conf, port, addresses, folder}] of enabled units that are not `ours`.
+    """Return [{unit, program, conf, port, addresses, folder}] for enabled Redis units that are not in `ours`.
 
-    The port of one whose file cannot be read is not known, and it is left out. `folder` is where its data lies, as it
-    is spelled in `folders` if it is one of them, also by a link; a Sentinel has no data.
+    Units with an unreadable configuration file are omitted. "folder" is the data directory, or "" for a Sentinel. If it
+    resolves to one of the given directories, that path is returned.
     """
     found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
-    units = [_unit(name, path) for name, path in found.items() if name not in ours]
-    spelled = {os.path.realpath(folder): folder for folder in folders}
+    units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]
+    by_real_path = {os.path.realpath(folder): folder for folder in folders}
     for each in filter(None, units):
-        # a relative one depends on where the unit starts it
+        # A relative path depends on the unit's working directory.
         if os.path.isabs(each["folder"]):
-            each["folder"] = spelled.get(os.path.realpath(each["folder"]), each["folder"])
+            each["folder"] = by_real_path.get(os.path.realpath(each["folder"]), each["folder"])
     return [each for each in units if each]
 
 
-def _unit(name, path):
+def _parse_unit(name, path):
     command = _last(re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", text_of(path), re.MULTILINE))
     words = command.split()
     if not words or not SERVERS.search(words[0]):
         return None
     instance = name.partition("@")[2].rpartition(".")[0]
     conf = next((word for word in words[1:2] if not word.startswith("-")), "")
-    # of a template; %i escapes what Redis' units do not use
+    # Expand template specifiers. %i and %I differ only in escapes, which Redis units do not use.
     conf = conf.replace("%i", instance).replace("%I", instance)
     text = text_of(conf)
     if not text:

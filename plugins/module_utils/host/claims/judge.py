@@ -1,39 +1,39 @@
-"""What is in the way of what a run claims of a machine. Pure: claims and what there is are as in host/claims.py.
+"""Find conflicts between the resources that a run requires and the observed state of a machine.
 
-Each problem is a sentence: which variable, where it was written, what is there, what to do or to write instead.
+See observe.py for the shapes. Each message names the variable, its location, the conflict and the remedy.
 """
 
 import ipaddress
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import unit_judge
 
-# They listen for a container, in the unit of all containers.
+# These programs listen on behalf of a container, in a unit that all containers share.
 PROXIES = ("docker-proxy", "rootlessport")
-# what systemctl stops, unlike a session or a container
+# Unit types that systemctl can stop, unlike sessions and containers.
 UNITS = (".service", ".socket")
 EVERYWHERE = {"*": 4, "0.0.0.0": 4, "::": 6, "::*": 6}
 
 
 def problems(claims, found):
-    """Return the sentences, in order; none where nothing was asked."""
+    """Return a coded message for each conflict or missing prerequisite."""
     if not claims or not found:
         return []
-    sentences = [*_clusters(claims, found), *_ports(claims, found), *_folders(claims, found), *_at_boot(claims, found)]
-    sentences += [*_units(claims, found), *unit_judge.problems(claims, found), *_binds(claims, found)]
-    sentences += [
-        f"[HOST_PREREQUISITE_MISSING] {claims['host']} lacks {each['path']}, which {each['made_by']} makes; "
-        "run that first"
+    messages = [*_check_clusters(claims, found), *_check_ports(claims, found), *_check_directories(claims, found), *_check_boot_conflicts(claims, found)]
+    messages += [*_check_unit_files(claims, found), *unit_judge.problems(claims, found), *_check_bind_addresses(claims, found)]
+    messages += [
+        f"[HOST_PREREQUISITE_MISSING] {claims['host']} does not have {each['path']}; "
+        f"run {each['made_by']} first to create it"
         for each in claims.get("needs", [])
         if each["path"] in found["lacks"]
     ]
-    return list(dict.fromkeys(sentences))
+    return list(dict.fromkeys(messages))
 
 
 # -- ports
 
 
-def _ports(claims, found):
-    clusters = {_unit_of(cluster) for cluster in found["clusters"]}
+def _check_ports(claims, found):
+    clusters = {_get_cluster_unit(cluster) for cluster in found["clusters"]}
     for claim in claims["ports"]:
         for each in found["listeners"]:
             if each["port"] != int(claim["port"]) or not overlap(claim["addresses"], each["address"]):
@@ -41,36 +41,36 @@ def _ports(claims, found):
             if _is_ours(each, claims) or (each["process"] or {}).get("unit") in clusters:
                 continue
             text = (
-                f"[HOST_PORT_IN_USE] {claim['label']}: port {each['port']} of {claims['host']} is served "
-                f"by {_server(each)}"
+                f"[HOST_PORT_IN_USE] {claim['label']}: port {each['port']} on {claims['host']} is used "
+                f"by {_describe_listener(each)}"
             )
-            yield f"{text}; {_way_out(each['process'], found, each['port'])}, or write another {claim['variable']}"
+            yield f"{text}; {_describe_remedy(each['process'], found, each['port'])}, or change {claim['variable']}"
             break
 
 
 def overlap(wanted, address):
-    """Whether a server on these addresses is in the way of one that listens on another, or the other way round."""
+    """Return whether binding to any address in `wanted` conflicts with a listener on `address`."""
     if address in EVERYWHERE:
-        # :: takes the port of both families, unless it was told not to
-        return address == "::" or any(_family(each) in (4, None) for each in wanted)
+        # :: binds both address families unless IPV6_V6ONLY is set.
+        return address == "::" or any(_get_ip_version(each) in (4, None) for each in wanted)
     for each in [str(each).lstrip("-") for each in wanted]:
-        if each in EVERYWHERE and EVERYWHERE[each] == _family(address):
+        if each in EVERYWHERE and EVERYWHERE[each] == _get_ip_version(address):
             return True
-        # a name may stand for any
-        if _family(each) is None or literal(each) == literal(address):
+        # A host name can resolve to any address.
+        if _get_ip_version(each) is None or literal(each) == literal(address):
             return True
     return False
 
 
 def literal(address):
-    """Return an address in its one spelling, None for a name."""
+    """Return the canonical form of an IP address, or None for a host name."""
     try:
         return str(ipaddress.ip_address(str(address).partition("%")[0]))
     except ValueError:
         return None
 
 
-def _family(address):
+def _get_ip_version(address):
     address = str(address).lstrip("-")
     return EVERYWHERE.get(address) or (ipaddress.ip_address(literal(address)).version if literal(address) else None)
 
@@ -78,26 +78,26 @@ def _family(address):
 def _is_ours(listener, claims):
     if listener["process"]:
         return listener["process"]["unit"] in claims["ours"]
-    # of a process that cannot be seen the user is known, and the units that the user has
+    # If the process is not visible, only its user and that user's units are known.
     return bool(set(listener["suspects"]) & set(claims["ours"]))
 
 
-def _server(listener):
+def _describe_listener(listener):
     process = listener["process"]
-    return _who(process) if process else f"a process of {listener['user']} that cannot be seen"
+    return _describe_process(process) if process else f"an unidentified process of user {listener['user']}"
 
 
-def _who(process):
-    """Return a process as an operator knows it: its unit, its program, its folder."""
+def _describe_process(process):
+    """Return "unit (program, data in directory)", with the PID if there is no unit."""
     name = process["unit"] if process["unit"].endswith(UNITS) else f"process {process['pid']}"
-    # as it was called: /usr/bin/redis-server of Debian is a link to a program of another name
-    about = [process["name"] if process["name"].startswith("/") else process["program"] or process["name"]]
+    # Prefer argv[0]: on Debian, /usr/bin/redis-server is a symlink to a program with another name.
+    details = [process["name"] if process["name"].startswith("/") else process["program"] or process["name"]]
     if process["folder"] not in ("", "/"):
-        about.append(f"data in {process['folder']}")
-    return f"{name} ({', '.join(each for each in about if each)})" if any(about) else name
+        details.append(f"data in {process['folder']}")
+    return f"{name} ({', '.join(each for each in details if each)})" if any(details) else name
 
 
-def _way_out(process, found, port=None):
+def _describe_remedy(process, found, port=None):
     if not process:
         return "stop it"
     if process["program"].endswith(PROXIES):
@@ -105,122 +105,119 @@ def _way_out(process, found, port=None):
     if process["unit"].endswith(UNITS):
         text = f"stop and disable it (systemctl disable --now {process['unit']})"
     else:
-        text = "stop it, and what starts it"
-    shares = process["pid"] in [each["pid"] for each in found["servers"]]
-    return f"{text} and move its data" if shares else text
+        text = "stop it and disable whatever starts it"
+    shares_directory = process["pid"] in [each["pid"] for each in found["servers"]]
+    return f"{text} and move its data" if shares_directory else text
 
 
 # -- PostgreSQL
 
 
-def _unit_of(cluster):
+def _get_cluster_unit(cluster):
     version, _sep, name = cluster["name"].partition("/")
     return f"postgresql@{version}-{name}.service"
 
 
-def _clusters(claims, found):
-    """Two clusters of one port share their socket's folder, whatever addresses they listen on."""
+def _check_clusters(claims, found):
+    """Yield port conflicts with other PostgreSQL clusters. They share a Unix socket regardless of their addresses."""
     running = {(each["process"] or {}).get("unit") for each in found["listeners"]}
     ours = claims["clusters"] or []
     for cluster in found["clusters"]:
-        runs, starts = _unit_of(cluster) in running, cluster["start"] == "auto"
+        is_running, starts_at_boot = _get_cluster_unit(cluster) in running, cluster["start"] == "auto"
         for claim in claims["ports"]:
-            if cluster["name"] in ours or cluster["port"] != int(claim["port"]) or not (runs or starts):
+            if cluster["name"] in ours or cluster["port"] != int(claim["port"]) or not (is_running or starts_at_boot):
                 continue
             version, _sep, name = cluster["name"].partition("/")
-            text = f"port {cluster['port']} of {claims['host']} belongs to the PostgreSQL cluster {cluster['name']}"
-            text += f" (data in {cluster['folder']})" + ("" if runs else ", which does not run and starts at boot")
-            older = [each.split("/")[0] for each in ours if each.split("/")[1] == name]
-            if older:
+            text = f"port {cluster['port']} on {claims['host']} is used by the PostgreSQL cluster {cluster['name']}"
+            text += f" (data in {cluster['folder']})" + ("" if is_running else ", which is stopped but starts at boot")
+            wanted_versions = [each.split("/")[0] for each in ours if each.split("/")[1] == name]
+            if wanted_versions:
                 yield (
                     f"[HOST_POSTGRESQL_VERSION_MISMATCH] postgresql_version: {text}; "
-                    f"a run brings no cluster to PostgreSQL {older[0]}: write '{version}', "
-                    f"or another citus_cluster and {claim['variable']}"
+                    f"Cistern does not migrate a cluster to PostgreSQL {wanted_versions[0]}. Set it to '{version}', "
+                    f"or change citus_cluster and {claim['variable']}"
                 )
                 continue
             yield (
-                f"[HOST_POSTGRESQL_PORT_CONFLICT] {claim['label']}: {text}; write another {claim['variable']}, "
-                "or give that cluster another "
+                f"[HOST_POSTGRESQL_PORT_CONFLICT] {claim['label']}: {text}; change {claim['variable']}, "
+                "move that cluster to another port "
                 f"(pg_conftool {version} {name} set port N; pg_ctlcluster {version} {name} restart), or drop it if "
-                f"nobody needs its data (pg_dropcluster --stop {version} {name})"
+                f"its data is not needed (pg_dropcluster --stop {version} {name})"
             )
 
 
-# -- folders and units
+# -- directories and units
 
 
-def _folders(claims, found):
+def _check_directories(claims, found):
     ports = {int(each["port"]) for each in claims["ports"]}
     known = {each["process"]["pid"] for each in found["listeners"] if each["process"] and each["port"] in ports}
     for claim in claims["folders"]:
         for process in found["servers"]:
             if process["unit"] in claims["ours"]:
                 continue
-            # a Sentinel works there, and has no data; one that has the port too has been told
+            # A Sentinel stores no data there. A process that also has the port is already reported.
             if process["is_sentinel"] or process["pid"] in known:
                 continue
             yield (
-                f"[HOST_DIRECTORY_IN_USE] {claim['label']}: {claim['path']} of {claims['host']} is the folder of "
-                f"{_who(process)}; "
-                f"{_way_out(process, found)}, or write another {claim['variable']}"
+                f"[HOST_DIRECTORY_IN_USE] {claim['label']}: {claim['path']} on {claims['host']} is used by "
+                f"{_describe_process(process)}; {_describe_remedy(process, found)}, or change {claim['variable']}"
             )
             break
 
 
-def _at_boot(claims, found):
-    """What does not run has neither a socket nor a process, and comes with the next boot."""
+def _check_boot_conflicts(claims, found):
+    """Yield conflicts with stopped servers that start at the next boot."""
     running = [each["unit"] for each in found["servers"]]
     running += [each["process"]["unit"] for each in found["listeners"] if each["process"]]
     for each in found["at_boot"]:
         if each["unit"] in running:
             continue
-        claim = next((one for one in claims["folders"] if one["path"] == each["folder"]), None)
-        what = f"the data in {each['folder']}"
-        for one in claims["ports"]:
-            if each["port"] == int(one["port"]) and any(
-                overlap(one["addresses"], address) for address in each["addresses"]
+        claim = next((candidate for candidate in claims["folders"] if candidate["path"] == each["folder"]), None)
+        resource = f"the data directory {each['folder']}"
+        for candidate in claims["ports"]:
+            if each["port"] == int(candidate["port"]) and any(
+                overlap(candidate["addresses"], address) for address in each["addresses"]
             ):
-                claim, what = one, f"port {each['port']}"
+                claim, resource = candidate, f"port {each['port']}"
         if claim:
             yield (
-                f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {what} of {claims['host']} is that of {each['unit']} "
-                f"({each['program']} "
-                f"{each['conf']}) too, which does not run and starts at boot; disable it (systemctl disable "
-                f"{each['unit']}), or write another {claim['variable']}"
+                f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {resource} on {claims['host']} is also used by {each['unit']} "
+                f"({each['program']} {each['conf']}), which is stopped but starts at boot; "
+                f"disable it (systemctl disable {each['unit']}), or change {claim['variable']}"
             )
 
 
-def _units(claims, found):
+def _check_unit_files(claims, found):
     for claim in claims["units"]:
         file = found["units"].get(claim["unit"])
         if file and file["program"] != claim["program"]:
             yield (
-                f"[UNIT_FILE_OVERRIDDEN] {claim['label']}: {claims['host']} has a unit file of its own, "
-                f"{file['path']}, which runs "
-                f"{file['program'] or 'nothing'} in place of the {claim['unit']} of {claim.get('of', 'the package')}; "
-                "stop what it runs and take the file away"
+                f"[UNIT_FILE_OVERRIDDEN] {claim['label']}: {claims['host']} has a custom unit file, {file['path']}, "
+                f"which runs {file['program'] or 'nothing'} and overrides {claim['unit']} from "
+                f"{claim.get('of', 'the package')}; stop the service and remove the file"
             )
 
 
 # -- addresses
 
 
-def _binds(claims, found):
+def _check_bind_addresses(claims, found):
     for claim in claims["binds"]:
         missing = [each for each in claim["addresses"] if each in found["unusable"]]
         if not missing:
             continue
-        has = ", ".join(found["own"]) or "none but the loopback's"
+        available = ", ".join(found["own"]) or "only loopback addresses"
         problem = (
-            f"[HOST_ADDRESS_MISSING] {claim['label']}: {claims['host']} has no address "
-            f"{' and no '.join(missing)} (it has {has})"
+            f"[HOST_ADDRESS_MISSING] {claim['label']}: {claims['host']} does not have the address "
+            f"{' or '.join(missing)} (it has {available})"
         )
-        instead = [_instead(each, found["own"]) if each in missing else each for each in claim["addresses"]]
-        instead = [each for each in dict.fromkeys(instead) if each]
-        text = f"[{', '.join(instead or ['127.0.0.1'])}]" if claim["is_list"] else (instead or ["one that it has"])[0]
-        yield f"{problem}; write {claim['variable']}: {text}"
+        suggestions = [_suggest_address(each, found["own"]) if each in missing else each for each in claim["addresses"]]
+        suggestions = [each for each in dict.fromkeys(suggestions) if each]
+        text = f"[{', '.join(suggestions or ['127.0.0.1'])}]" if claim["is_list"] else (suggestions or ["<local address>"])[0]
+        yield f"{problem}; set {claim['variable']}: {text}"
 
 
-def _instead(address, own):
-    same = [each for each in own if _family(address) in (_family(each), None)]
+def _suggest_address(address, own):
+    same = [each for each in own if _get_ip_version(address) in (_get_ip_version(each), None)]
     return same[0] if same else None

@@ -1,18 +1,19 @@
-"""What a run claims of a machine, and what there is already: ports, folders, units, addresses, names. Reads only.
+"""Observe the current use of the ports, directories, units, addresses and names that a run requires.
 
-Claims are
-  host      how the machine is called in a sentence
-  ours      units that a run makes, on this machine: what they have is theirs
-  ports     [{say, variable, port, addresses}]: to be listened on, at these addresses
-  folders   [{say, variable, path}]: of a server's data, one at most
-  units     [{say, unit, program, conf, user, variables, of}]: what the package's unit of that name runs; of a server
-            of ours with its file, its user, and what to write for options of its command; `of` says whose unit it is
-            where that is no package
-  binds     [{say, variable, addresses, is_list}]: addresses to listen on
-  clusters  PostgreSQL clusters that are ours, as version/name; None where no PostgreSQL is wanted
-  names     names that a server there has to know
-  needs     [{path, made_by}]: files that another playbook has to have made
-`say` is the variable with the place where it was written, `variable` its name, for what is to be written instead.
+The required resources ("claims") are a dict:
+  host      the machine's name in messages
+  ours      units that Cistern manages on this machine, which never count as conflicts
+  ports     [{label, variable, port, addresses}] to listen on
+  folders   [{label, variable, path}], at most one data directory
+  units     [{label, unit, program, conf, user, variables, of}], the expected command of each unit. Redis units also
+  have `conf`, `user`, and `variables` to suggest for command-line options. `of` names the unit's origin if it is not a
+  package.
+  binds     [{label, variable, addresses, is_list}] to bind to
+  clusters  managed PostgreSQL clusters as version/name, or None without PostgreSQL
+  names     host names that must resolve
+  needs     [{path, made_by}], files that another playbook must have created
+
+`variable` is a variable's name, and `label` is that name with its location in the inventory.
 """
 
 import os
@@ -46,20 +47,20 @@ def observe(claims):
         "lacks": [each["path"] for each in claims.get("needs", []) if not os.path.exists(each["path"])],
         "clusters": postgresql.observe() if claims["clusters"] is not None else [],
     }
-    # last: a thread may be left over that waits for a resolver
+    # Do this last, because a resolver thread may be left running.
     found["names"] = names.resolve(claims["names"])
     found["unusable"] += [name for bind in claims["binds"] for name in bind["addresses"] if _is_elsewhere(name, found)]
     return found
 
 
 def _is_elsewhere(name, found):
-    """Whether a name stands for addresses of which the machine has none."""
+    """Return whether a host name resolves to no local address. A timeout counts as False."""
     answer = found["names"].get(name, {"why": names.SLOW})
     return answer["why"] != names.SLOW and answer["addresses"] == addresses.unusable(answer["addresses"])
 
 
 def unit_file(name, folders=unit_overrides.FOLDERS):
-    """Return {path, program} of somebody else's unit file that takes the place of a unit, None where there is none."""
+    """Return {path, program} for a custom unit file that overrides a packaged unit, or None."""
     template = re.sub(r"@[^.]*\.", "@.", name)
     for path in [f"{folder}/{each}" for each in dict.fromkeys((name, template)) for folder in folders]:
         is_packaged = os.path.realpath(path).startswith(unit_overrides.PACKAGED)

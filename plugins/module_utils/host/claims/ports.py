@@ -1,4 +1,4 @@
-"""Who listens on TCP ports of this machine, and who is connected to them. Reads only."""
+"""List the TCP listeners of this machine and their clients, from /proc/net."""
 
 import ipaddress
 import os
@@ -13,14 +13,15 @@ LISTENS, CONNECTED = "0A", "01"
 
 
 def observe(ports):
-    """Return [{port, address, user, process, suspects}] of the sockets that listen on these ports.
+    """Return [{port, address, user, process, suspects}] for the sockets that listen on the given ports.
 
-    `process` is as in processes, None where it cannot be seen; `suspects` are then the units of the socket's user.
+    processes.py describes `process`. If it is not visible, it is None and `suspects` lists the units of the socket's
+    user.
     """
-    found = [each for table in TABLES for each in _listening(table, set(ports))]
+    found = [each for table in TABLES for each in _read_listeners(table, set(ports))]
     holders = processes.holders({each["inode"]: each["uid"] for each in found}) if found else {}
     if any(process["pid"] == 1 for process in holders.values()):
-        sockets = _sockets()
+        sockets = _list_socket_units()
         for each in found:
             if holders.get(each["inode"], {}).get("pid") == 1:
                 holders[each["inode"]] = {**holders[each["inode"]], "unit": sockets.get(each["port"], "")}
@@ -28,7 +29,7 @@ def observe(ports):
         {
             "port": each["port"],
             "address": each["address"],
-            "user": _name(each["uid"]),
+            "user": _get_user_name(each["uid"]),
             "process": holders.get(each["inode"]),
             "suspects": [] if each["inode"] in holders else processes.units_of(each["uid"]),
         }
@@ -36,24 +37,24 @@ def observe(ports):
     ]
 
 
-def _sockets():
-    """Return {port: unit} of the sockets on which systemd waits in place of a service."""
+def _list_socket_units():
+    """Return {port: unit} for systemd's socket units."""
     command = ["systemctl", "list-sockets", "--all", "--full", "--no-legend"]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()
-    ends = [(words[0].rpartition(":")[2], words[1]) for words in map(str.split, lines) if len(words) > 1]
-    return {int(port): unit for port, unit in ends if port.isdigit()}
+    listeners = [(words[0].rpartition(":")[2], words[1]) for words in map(str.split, lines) if len(words) > 1]
+    return {int(port): unit for port, unit in listeners if port.isdigit()}
 
 
-def _listening(table, ports):
+def _read_listeners(table, ports):
     """Yield {port, address, uid, inode}."""
-    if not os.path.exists(table):  # a kernel without IPv6
+    if not os.path.exists(table):  # A kernel without IPv6.
         return
     with open(table, encoding="ascii") as lines:
         next(lines, None)
         for line in lines:
             words = line.split()
             if words[3] != LISTENS:
-                # the kernel tells of those that listen first, and there may be very many others
+                # The kernel lists listening sockets first, so the many connections can be skipped.
                 return
             address, _sep, port = words[1].partition(":")
             if int(port, 16) in ports:
@@ -61,7 +62,7 @@ def _listening(table, ports):
 
 
 def peers(port):
-    """Return {(address, port)} of those who are connected to this port."""
+    """Return {(address, port)} of the clients connected to a local port."""
     found = set()
     for table in filter(os.path.exists, TABLES):
         with open(table, encoding="ascii") as lines:
@@ -73,7 +74,7 @@ def peers(port):
 
 
 def spelled(text):
-    """Return an address of the kernel's table: 0100007F is 127.0.0.1."""
+    """Decode an address in /proc/net/tcp or tcp6. For example, 0100007F is 127.0.0.1."""
     raw = bytes.fromhex(text)
     if sys.byteorder == "little":
         raw = b"".join(raw[index : index + 4][::-1] for index in range(0, len(raw), 4))
@@ -81,7 +82,7 @@ def spelled(text):
     return str(getattr(address, "ipv4_mapped", None) or address)
 
 
-def _name(uid):
+def _get_user_name(uid):
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:

@@ -1,4 +1,4 @@
-"""The PostgreSQL clusters of this machine, as Debian keeps them. Reads only."""
+"""List the PostgreSQL clusters in Debian's /etc/postgresql layout."""
 
 import glob
 import os
@@ -11,17 +11,17 @@ SETTING = re.compile(r"^\s*(port|data_directory)\s*[= ]\s*'?([^'#\n]*?)'?\s*(?:#
 
 
 def observe(pattern=FOLDERS):
-    """Return [{name, port, folder, start}]: `name` is version/cluster, `start` auto, manual or disabled."""
-    return [_cluster(path) for path in sorted(glob.glob(pattern))]
+    """Return [{name, port, folder, start}]. `name` is version/cluster; `start` is auto, manual or disabled."""
+    return [_read_cluster(path) for path in sorted(glob.glob(pattern))]
 
 
-def _cluster(path):
+def _read_cluster(path):
     folder = os.path.dirname(path)
     settings = {"port": "5432", "data_directory": ""}
     for source in [path, *sorted(glob.glob(f"{folder}/conf.d/*.conf"))]:
         settings.update(SETTING.findall(text_of(source)))
     if settings["data_directory"]:
-        # what ALTER SYSTEM wrote comes last
+        # ALTER SYSTEM takes precedence.
         settings.update(SETTING.findall(text_of(f"{settings['data_directory']}/postgresql.auto.conf")))
     start = re.findall(r"^\s*(\w+)", text_of(f"{folder}/start.conf"), re.MULTILINE)
     return {

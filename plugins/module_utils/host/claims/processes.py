@@ -1,8 +1,7 @@
-"""Processes of this machine: which has a socket, which has its data in a folder, which unit runs it. Reads only.
+"""Find processes by socket or working directory, from /proc.
 
-A process is told as {pid, program, name, is_sentinel, folder, unit}: its file, the first word of its command line (what
-follows may be a secret), whether it says there to be a Sentinel, its working folder, and the unit of systemd that it
-belongs to, '' each where it is not to be known.
+A process is {pid, program, name, is_sentinel, folder, unit}: `program` is the executable, `name` is argv[0] (the other
+arguments may be secret), "folder" is the working directory and `unit` is the systemd unit. Unknown values are "".
 """
 
 import json
@@ -15,54 +14,54 @@ PROC = "/proc"
 
 
 def everyone():
-    """Return [(pid, (user, group))], in the order of their numbers."""
+    """Return [(pid, (uid, gid))] for all processes, sorted by PID."""
     found = []
     for name in os.listdir(PROC):
         if name.isdigit():
             try:
                 owner = os.stat(f"{PROC}/{name}")
-            except OSError:  # it has ended
+            except OSError:  # The process has exited.
                 continue
             found.append((int(name), (owner.st_uid, owner.st_gid)))
     return sorted(found)
 
 
 def holders(sockets):
-    """Return {inode: process} of those of the sockets, {inode: user}, whose process can be found."""
+    """Return {inode: process} for `sockets`, {inode: uid}. Sockets without a visible process are omitted."""
     found: dict = {}
     groups: dict = {}
     for pid, owner in everyone():
         groups.setdefault(owner, []).append(pid)
-    # a socket is nearly always held by a process of the user who made it
+    # Start with the processes of the user who created the socket.
     for owner in sorted(groups, key=lambda owner: owner[0] not in sockets.values()):
         if len(found) == len(sockets):
             break
-        for inode, process in _seen_by(owner, groups[owner], lambda pid: _holds(pid, sockets)):
+        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _find_open_sockets(pid, sockets)):
             found.setdefault(int(inode), process)
     return found
 
 
 def in_folders(folders, names):
-    """Return the processes of programs whose names begin so, and whose working folder is one of these."""
-    # a path may be a link, and that of a container's process is another folder of the same name
-    wanted = {_identity(folder) for folder in folders if os.path.isdir(folder)}
+    """Return the processes that work in one of the directories and whose name has a prefix in the tuple `names`."""
+    # Compare inodes: a path may be a symlink, or name a different directory inside a container.
+    wanted = {_get_file_id(folder) for folder in folders if os.path.isdir(folder)}
     groups: dict = {}
     for pid, owner in everyone() if wanted else ():
         if text_of(f"{PROC}/{pid}/comm").startswith(names):
             groups.setdefault(owner, []).append(pid)
     found = []
     for owner, pids in groups.items():
-        found += [process for _key, process in _seen_by(owner, pids, lambda pid: _works_in(pid, wanted))]
+        found += [process for _key, process in _probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))]
     return found
 
 
 def units_of(user):
-    """Return the units that have a process of a user."""
+    """Return the systemd units that have a process with the given UID."""
     return sorted({unit(pid) for pid, owner in everyone() if owner[0] == user} - {""})
 
 
 def unit(pid):
-    """Return the unit of systemd that a process belongs to, '' where there is none."""
+    """Return the systemd unit of a process, or ""."""
     for line in text_of(f"{PROC}/{pid}/cgroup").splitlines():
         _number, _sep, rest = line.partition(":")
         controllers, _sep, path = rest.partition(":")
@@ -73,69 +72,69 @@ def unit(pid):
     return ""
 
 
-def _about(pid):
-    """Return what there is of a process; ProcessLookupError where it has ended meanwhile, as workers of a server do."""
+def _read_process(pid):
+    """Return a process's details. Raises ProcessLookupError if it has exited."""
     words = text_of(f"{PROC}/{pid}/cmdline").replace("\0", " ").split()
     process = {
         "pid": pid,
         "name": words[0] if words else "",
         "is_sentinel": any("sentinel" in word for word in words),
-        "folder": _link(f"{PROC}/{pid}/cwd"),
+        "folder": _read_link(f"{PROC}/{pid}/cwd"),
         "unit": unit(pid),
     }
-    # last: what was read of one that has ended is not so
-    program = _link(f"{PROC}/{pid}/exe")
+    # Read this last, to confirm that the process was alive during the other reads.
+    program = _read_link(f"{PROC}/{pid}/exe")
     if not program:
         raise ProcessLookupError(pid)
     return {**process, "program": program.replace(" (deleted)", "")}
 
 
-def _holds(pid, inodes):
-    """Return [(inode, process)] of the sockets that a process has open; raises PermissionError."""
+def _find_open_sockets(pid, inodes):
+    """Return [(inode, process)] for the given sockets that a process has open. Raises PermissionError."""
     found = []
     folder = f"{PROC}/{pid}/fd"
     for name in os.listdir(folder):
         try:
             opened = re.fullmatch(r"socket:\[(\d+)\]", os.readlink(f"{folder}/{name}"))
-        except FileNotFoundError:  # it was closed meanwhile
+        except FileNotFoundError:  # The descriptor was closed.
             continue
         if opened and int(opened[1]) in inodes:
-            found.append((int(opened[1]), _about(pid)))
+            found.append((int(opened[1]), _read_process(pid)))
     return found
 
 
-def _works_in(pid, folders):
-    return [(pid, _about(pid))] if _identity(f"{PROC}/{pid}/cwd") in folders else []
+def _match_working_directory(pid, folders):
+    return [(pid, _read_process(pid))] if _get_file_id(f"{PROC}/{pid}/cwd") in folders else []
 
 
-def _identity(path):
+def _get_file_id(path):
     found = os.stat(path)
     return found.st_dev, found.st_ino
 
 
-def _seen_by(owner, pids, look):
-    """Return what `look` finds of these processes of one user; as that user where root may not see it.
+def _probe_processes(owner, pids, probe):
+    """Return the combined results of `probe(pid)` for processes of one user, retrying as that user if denied.
 
-    In a container root may have no right to look into the processes of others (CAP_SYS_PTRACE).
+    In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
     """
-    found, refused = _all(pids, look)
-    return found + (_as_user(owner, lambda: _all(refused, look)[0]) if refused else [])
+    found, denied = _probe_each(pids, probe)
+    return found + (_run_as_user(owner, lambda: _probe_each(denied, probe)[0]) if denied else [])
 
 
-def _all(pids, look):
-    found, refused = [], []
+def _probe_each(pids, probe):
+    found, denied = [], []
     for pid in pids:
         try:
-            found += look(pid)
+            found += probe(pid)
         except PermissionError:
-            refused.append(pid)
-        except OSError:  # it has ended
+            denied.append(pid)
+        except OSError:  # The process has exited.
             continue
-    return found, refused
+    return found, denied
 
 
-def _as_user(owner, look):
-    """Return what a child of ours sees with the rights of a user, a list; nothing where we may not become that user."""
+def _run_as_user(owner, probe):
+    """Run `probe` in a child process as (uid, gid). Return its list, or [] if the user cannot be switched."""
     reader, writer = os.pipe()
     child = os.fork()
     if child == 0:
@@ -143,18 +142,18 @@ def _as_user(owner, look):
             os.setgroups([])
             os.setresgid(owner[1], owner[1], owner[1])
             os.setresuid(owner[0], owner[0], owner[0])
-            with os.fdopen(writer, "w", encoding="utf-8") as answer:
-                json.dump(look(), answer)
+            with os.fdopen(writer, "w", encoding="utf-8") as pipe:
+                json.dump(probe(), pipe)
         finally:
             os._exit(0)
     os.close(writer)
-    with os.fdopen(reader, encoding="utf-8") as answer:
-        text = answer.read()
+    with os.fdopen(reader, encoding="utf-8") as pipe:
+        text = pipe.read()
     os.waitpid(child, 0)
     return json.loads(text) if text else []
 
 
-def _link(path):
+def _read_link(path):
     try:
         return os.readlink(path)
     except OSError:
