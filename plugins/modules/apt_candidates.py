@@ -156,12 +156,14 @@ def chosen(options, package, sources):
     repositories = " and ".join(f"{source['uri']} ({source['suite']})" for source in sources)
     if found:
         raise Missing(
-            f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; available: {', '.join(found)}"
+            f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; "
+            f"available: {', '.join(found)}"
         )
     known = apt("apt-cache", *options, "pkgnames", package["like"]).stdout.split()
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['like'])}[\d.-]*", each))
     raise Missing(
-        f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; similar packages: {', '.join(names) or 'none'}"
+        f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; "
+        f"similar packages: {', '.join(names) or 'none'}"
     )
 
 

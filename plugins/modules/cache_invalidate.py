@@ -109,7 +109,8 @@ def run(module):
             if number:
                 dropped[target["family"]] = dropped.get(target["family"], 0) + number
                 steps.append(
-                    f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} matching {describe_target(target, database)}: "
+                    f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} "
+                    f"matching {describe_target(target, database)}: "
                     f"{format_examples(number, examples)}"
                 )
     module.exit_json(

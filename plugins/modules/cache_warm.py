@@ -144,7 +144,11 @@ def check(module, job):
     found = warm_job.look(write_ca_file(job, folder), module.params["samples"])
     broken = [with_context(each["family"], each["why"]) for each in found or [] if each["why"]]
     steps = planned(job, found or [], module.params["files"])
-    result = {"steps": steps, "reports": found or [], "notes": [] if found is not None else [describe_skipped_replica(job)]}
+    result = {
+        "steps": steps,
+        "reports": found or [],
+        "notes": [] if found is not None else [describe_skipped_replica(job)],
+    }
     if broken:
         module.fail_json(msg=f"[CACHE_WARM_SOURCE_FAILED] Nothing was warmed. {'; '.join(broken)}.", **result)
     changed = any(each["missing"] or replaced(job, each) for each in found or [])
@@ -165,8 +169,10 @@ def run(module, job, folder):
     if not name:
         with warm_job.connect(job) as connection:
             if not connection.primary():
-                module.exit_json(changed=False, steps=[], reports=[], notes=[describe_skipped_replica(job)], primary=False, slots=[])
-        create_state_directory(folder)
+                module.exit_json(
+                    changed=False, steps=[], reports=[], notes=[describe_skipped_replica(job)], primary=False, slots=[]
+                )
+        own_folder(folder)
         name = _try_start(write_ca_file(job, folder), folder, until)
         if not name and not module.params["seconds"]:
             reason = "cache_warm_seconds expired while another run was warming this cache"
@@ -212,7 +218,7 @@ def _finish_timed_out_job(module, folder, name):
     return found
 
 
-def create_state_directory(folder):
+def own_folder(folder):
     """Create the instance's state directory with the owner of its parent, normally the service user.
 
     Both directories are private, because checkpoints contain key names.

@@ -58,8 +58,8 @@ def main():
     if inaccessible:
         module.fail_json(
             msg=(
-                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(inaccessible)}. Grant access (chmod o+x), "
-                "or choose another path."
+                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(inaccessible)}. "
+                "Grant access (chmod o+x), or choose another path."
             )
         )
     try:

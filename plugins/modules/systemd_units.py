@@ -119,7 +119,9 @@ def apply_and_exit(module, want: Want, have, secret, apt):
     result = {
         "health": units_health.sentences(want),
         "steps": reported(steps),
-        "diff": [files.diff(step["file"], have["files"][step["path"]]) for step in steps if has_visible_diff(step, secret)],
+        "diff": [
+            files.diff(step["file"], have["files"][step["path"]]) for step in steps if has_visible_diff(step, secret)
+        ],
         **apt,
         "refused": [],
     }

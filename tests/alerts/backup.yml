@@ -1,18 +1,18 @@
-# Does each alert of backup.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in backup.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/backup.yml
 group_eval_order: [thresholds, backup]
 evaluation_interval: 1m
 tests:
-  - name: 'RedisBackupOld: two periods and a half, and a quarter of an hour'
+  - name: 'RedisBackupOld: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '-9900x60'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="cache"}', values: '3600x60'}
-      # not every host has heard of the new schedule yet
+      # Not every host has the new schedule yet.
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis3", deployment="cache"}', values: '1800x60'}
-      # the one host has not run since, and the other has taken one
+      # One host has not run since the other took a backup.
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="other"}', values: '-9900x60'}
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis3", deployment="other"}', values: '-3600x60'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="other"}', values: '3600x60'}
@@ -24,7 +24,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><2h 51m 0s>'}
-  - name: 'RedisBackupOld: exactly two periods and a half, and a quarter of an hour'
+  - name: 'RedisBackupOld: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_backup_declared{deployment="cache"}', values: '1x60'}
@@ -33,7 +33,7 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
       - {eval_time: 10m, alertname: RedisBackupOld, exp_alerts: []}
-  - name: 'RedisBackupOld: instances by themselves, of which one has an old backup'
+  - name: 'RedisBackupOld: fires if one standalone instance has an old backup'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x60'}
@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: critical}
             exp_annotations: {values: '<sessions><2h 51m 0s>'}
-  - name: 'RedisBackupOld: a cluster, of which one node has not run since'
+  - name: 'RedisBackupOld: uses the newest report in a cluster'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="feed"}', values: '0x60'}
@@ -59,13 +59,13 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: RedisBackupOld, exp_alerts: []}
       - {eval_time: 30m, alertname: RedisBackupOld, exp_alerts: []}
-  - name: 'RedisBackupOld: declared for a day, and nobody has told of one'
+  - name: 'RedisBackupOld: fires if backups are configured but none is reported for a day'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_backup_declared{deployment="cache"}', values: '1x1600'}
-      # a run that takes none tells how it ended
+      # A run that takes no backup still reports its result.
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis2", deployment="cache"}', values: '0x1600'}
-      # one that is taken in time, one that is not declared any more, one that its host tells of no more
+      # A timely backup, a deployment with backups disabled, and a host that stopped reporting.
       - {series: 'cistern:redis_backup_declared{deployment="other"}', values: '1x1600'}
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="other"}', values: '86400x1600'}
       - {series: 'cistern_redis_backup_period_seconds{job="node", instance="redis2", deployment="other"}', values: '3600x1600'}
@@ -92,7 +92,7 @@ tests:
             exp_annotations: {values: '<cache>'}
           - exp_labels: {deployment: silent, severity: critical}
             exp_annotations: {values: '<silent>'}
-  - name: 'RedisBackupFailed: nobody has taken one since'
+  - name: 'RedisBackupFailed: fires if no host has taken a backup since'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis2", deployment="cache"}', values: '1 0x60'}
@@ -102,7 +102,7 @@ tests:
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis3", deployment="cache"}', values: '1x60'}
       - {series: 'cistern_redis_backup_run_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '120x60'}
       - {series: 'cistern_redis_backup_repository_reachable{job="node", instance="redis3", deployment="cache"}', values: '1x60'}
-      # more than two minutes before the run that failed
+      # More than two minutes before the failed run.
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '0x60'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisBackupFailed, exp_alerts: []}
@@ -111,7 +111,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
             exp_annotations: {values: '<cache><redis2><11m 0s>'}
-  - name: 'RedisBackupFailed: there was never one'
+  - name: 'RedisBackupFailed: fires if no backup exists'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis2", deployment="cache"}', values: '0x60'}
@@ -124,7 +124,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
             exp_annotations: {values: '<cache><redis2>'}
-  - name: 'RedisBackupFailed: instances by themselves, of which another has one'
+  - name: 'RedisBackupFailed: fires even if another standalone instance has a backup'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x60'}
@@ -140,7 +140,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: sessions, instance: s1, job: node, severity: warning}
             exp_annotations: {values: '<sessions><s1><1h 10m 0s>'}
-  - name: 'RedisBackupFailed: another host has taken one, a moment before or after; the repository is away'
+  - name: 'RedisBackupFailed: ignores failures that another host covered, and an unreachable repository'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis2", deployment="cache"}', values: '0x60'}
@@ -148,7 +148,7 @@ tests:
       - {series: 'cistern_redis_backup_repository_reachable{job="node", instance="redis2", deployment="cache"}', values: '1x60'}
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '-3600x60'}
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '0x60'}
-      # the copy takes a while, and is told of when it is done
+      # A backup is reported only after it completes.
       - {series: 'cistern_redis_backup_run_success{job="node", instance="redis2", deployment="large"}', values: '0x60'}
       - {series: 'cistern_redis_backup_run_timestamp_seconds{job="node", instance="redis2", deployment="large"}', values: '0x60'}
       - {series: 'cistern_redis_backup_repository_reachable{job="node", instance="redis2", deployment="large"}', values: '1x60'}
@@ -160,7 +160,7 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisBackupFailed, exp_alerts: []}
       - {eval_time: 30m, alertname: RedisBackupFailed, exp_alerts: []}
-  - name: 'RedisBackupRepositoryUnreachable: on one host'
+  - name: 'RedisBackupRepositoryUnreachable: fires for the affected host'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_repository_reachable{job="node", instance="redis2", deployment="cache"}', values: '1 0x60'}
@@ -172,7 +172,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: warning}
             exp_annotations: {values: '<cache><redis2>'}
-  - name: 'RedisBackupRepositoryUnreachable: a run that fails of something else, and one that reaches it again'
+  - name: 'RedisBackupRepositoryUnreachable: ignores other failures and a recovered repository'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_repository_reachable{job="node", instance="redis2", deployment="cache"}', values: '1x60'}
@@ -181,14 +181,14 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: RedisBackupRepositoryUnreachable, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisBackupRepositoryUnreachable, exp_alerts: []}
-  - name: 'RedisBackupVerificationFailed: no other one was verified since'
+  - name: 'RedisBackupVerificationFailed: fires if no backup was verified since'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_verify_success{job="node", instance="redis2", deployment="cache"}', values: '1 0x60'}
       - {series: 'cistern_redis_backup_verify_run_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '1000x60'}
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '400x60'}
       - {series: 'cistern_redis_backup_verify_success{job="node", instance="redis3", deployment="cache"}', values: '1x60'}
-      # more than two minutes before
+      # More than two minutes earlier.
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '880x60'}
     alert_rule_test:
       - {eval_time: 15m, alertname: RedisBackupVerificationFailed, exp_alerts: []}
@@ -197,7 +197,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: node, severity: critical}
             exp_annotations: {values: '<cache><redis2>'}
-  - name: 'RedisBackupVerificationFailed: instances by themselves, of which another was verified'
+  - name: 'RedisBackupVerificationFailed: fires even if another standalone instance was verified'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x60'}
@@ -212,7 +212,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: sessions, instance: s1, job: node, severity: critical}
             exp_annotations: {values: '<sessions><s1>'}
-  - name: 'RedisBackupVerificationFailed: another host has verified one, within two minutes or while this is new'
+  - name: 'RedisBackupVerificationFailed: ignores failures that a verification on another host covered'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_verify_success{job="node", instance="redis2", deployment="cache"}', values: '0x60'}
@@ -225,14 +225,14 @@ tests:
     alert_rule_test:
       - {eval_time: 15m, alertname: RedisBackupVerificationFailed, exp_alerts: []}
       - {eval_time: 30m, alertname: RedisBackupVerificationFailed, exp_alerts: []}
-  - name: 'RedisBackupUnverified: two periods and a half'
+  - name: 'RedisBackupUnverified: fires after 2.5 periods'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '60x200'}
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis2", deployment="cache"}', values: '3600x200'}
-      # not every host has heard of the new schedule yet
+      # Not every host has the new schedule yet.
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis3", deployment="cache"}', values: '1800x200'}
-      # the other host has verified one; by its schedule never
+      # The other host has verified a backup, although it has no verification schedule.
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="other"}', values: '60x200'}
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis3", deployment="other"}', values: '3600x200'}
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis2", deployment="other"}', values: '3600x200'}
@@ -245,14 +245,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><2h 46m 0s>'}
-  - name: 'RedisBackupUnverified: exactly two periods and a half, and then it is verified'
+  - name: 'RedisBackupUnverified: does not fire at exactly 2.5 periods'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '60x151 9060x40'}
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis2", deployment="cache"}', values: '3600x200'}
     alert_rule_test:
       - {eval_time: 170m, alertname: RedisBackupUnverified, exp_alerts: []}
-  - name: 'RedisBackupUnverified: instances by themselves, of which one was not verified for long'
+  - name: 'RedisBackupUnverified: fires if one standalone instance is overdue'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x200'}
@@ -266,13 +266,13 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: sessions, severity: warning}
             exp_annotations: {values: '<sessions><2h 46m 0s>'}
-  - name: 'RedisBackupShrunk: fewer than half, of as many as it takes'
+  - name: 'RedisBackupShrunk: fires if a large enough backup loses more than half of its keys'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '60x60'}
       - {series: 'cistern_redis_backup_keys{job="node", instance="redis2", deployment="cache"}', values: '1000 499x60'}
       - {series: 'cistern_redis_backup_previous_keys{job="node", instance="redis2", deployment="cache"}', values: '1000x60'}
-      # it has looked while the newest one was being made
+      # This host listed the backups while the newest was in progress.
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis3", deployment="cache"}', values: '0x60'}
       - {series: 'cistern_redis_backup_keys{job="node", instance="redis3", deployment="cache"}', values: '1000x60'}
       - {series: 'cistern_redis_backup_previous_keys{job="node", instance="redis3", deployment="cache"}', values: '1000x60'}
@@ -283,7 +283,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><49.9%>'}
-  - name: 'RedisBackupShrunk: instances by themselves, of which one has lost keys'
+  - name: 'RedisBackupShrunk: fires if one standalone instance loses keys'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="sessions"}', values: '0x60'}
@@ -314,7 +314,7 @@ tests:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><10%>'}
       - {eval_time: 20m, alertname: RedisBackupShrunk, exp_alerts: []}
-  - name: 'RedisBackupShrunk: half of them, a few, the first one, and a host that knows an older one'
+  - name: 'RedisBackupShrunk: ignores exactly half, small backups, the first backup and outdated reports'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_backup_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '0x60'}

@@ -1,16 +1,16 @@
-# What of backup.yml takes days to fire, evaluated less often than the rest, so that it does not take a minute. `make alerts`.
+# Cases for backup.yml that span days. They use a longer evaluation interval to run quickly.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/backup.yml
 group_eval_order: [thresholds, backup]
 evaluation_interval: 5m
 tests:
-  - name: 'RedisBackupUnverified: never, eight days after it was first heard of'
+  - name: 'RedisBackupUnverified: fires after eight days without any verification'
     interval: 5m
     input_series:
       - {series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="cache"}', values: '0x2320'}
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis2", deployment="cache"}', values: '3600x2320'}
-      # one that is new, one that is verified, one that is never by its schedule
+      # A new deployment, a verified one, and one without a verification schedule.
       - series: 'cistern_redis_backup_verified_timestamp_seconds{job="node", instance="redis2", deployment="new"}'
         values: '_x1 0x2319'
       - {series: 'cistern_redis_backup_verify_period_seconds{job="node", instance="redis2", deployment="new"}', values: '604800x2320'}

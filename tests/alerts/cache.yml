@@ -1,11 +1,11 @@
-# Does each alert of cache.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in cache.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/cache.yml
 group_eval_order: [thresholds, cache]
 evaluation_interval: 1m
 tests:
-  - name: 'CacheKeysWithoutTtl: more than one key in a hundred, and one'
+  - name: 'CacheKeysWithoutTtl: fires above 1% of the keys'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="user_profile"}', values: '1800x100'}
@@ -23,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, family: user_profile, severity: warning}
             exp_annotations: {values: '<cache><user_profile><1.1%><1800>'}
-  - name: 'CacheKeysWithoutTtl: one in a hundred, an empty family, a family without a time to live'
+  - name: 'CacheKeysWithoutTtl: ignores exactly 1%, an empty family and a family without a policy TTL'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="message"}', values: '300x100'}
@@ -41,7 +41,7 @@ tests:
       - {series: 'cistern_cache_family_keys{job="node", instance="redis2", deployment="cache", family="user_profile"}', values: '1000x100'}
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheKeysWithoutTtl, exp_alerts: []}
-  - name: 'CacheKeysOverTtl: more than one key in a hundred, and one'
+  - name: 'CacheKeysOverTtl: fires above 1% of the keys'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="user_profile"}', values: '1800x100'}
@@ -59,7 +59,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, family: user_profile, severity: warning}
             exp_annotations: {values: '<cache><user_profile><1.1%><1800>'}
-  - name: 'CacheKeysOverTtl: one in a hundred, an empty family, a family without a time to live'
+  - name: 'CacheKeysOverTtl: ignores exactly 1%, an empty family and a family without a policy TTL'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="message"}', values: '300x100'}
@@ -77,7 +77,7 @@ tests:
       - {series: 'cistern_cache_family_keys{job="node", instance="redis2", deployment="cache", family="user_profile"}', values: '1000x100'}
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheKeysOverTtl, exp_alerts: []}
-  - name: 'CacheKeysOfNoFamily: more than one key in a hundred'
+  - name: 'CacheKeysOfNoFamily: fires above 1% of the keys'
     interval: 1m
     input_series:
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="cache"}', values: '0 11x100'}
@@ -91,7 +91,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><1.1%>'}
-  - name: 'CacheKeysOfNoFamily: one in a hundred, and an empty cache'
+  - name: 'CacheKeysOfNoFamily: ignores exactly 1% and an empty cache'
     interval: 1m
     input_series:
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="cache"}', values: '10x100'}
@@ -100,7 +100,7 @@ tests:
       - {series: 'cistern_cache_walk_keys{job="node", instance="redis2", deployment="other"}', values: '0x100'}
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheKeysOfNoFamily, exp_alerts: []}
-  - name: 'CacheWalkOld: three hours since the last walk'
+  - name: 'CacheWalkOld: fires three hours after the last scan'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="message"}', values: '300x100'}
@@ -115,7 +115,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache>'}
-  - name: 'CacheWalkOld: never a walk'
+  - name: 'CacheWalkOld: fires if no scan has run'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="message"}', values: '300x100'}
@@ -126,7 +126,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache>'}
-  - name: 'CacheWalkOld: exactly three hours, and a deployment that is no cache'
+  - name: 'CacheWalkOld: ignores exactly three hours and a deployment that is not a cache'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="message"}', values: '300x100'}
@@ -134,7 +134,7 @@ tests:
       - {series: 'up{job="redis", deployment="sessions", instance="s1"}', values: '1x60'}
     alert_rule_test:
       - {eval_time: 15m, alertname: CacheWalkOld, exp_alerts: []}
-  - name: 'CacheKeysWithoutTtl: a family that the policy gives no end'
+  - name: 'CacheKeysWithoutTtl: ignores a family whose policy TTL is 0'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="online_users"}', values: '0x100'}
@@ -143,7 +143,7 @@ tests:
         values: '10x100'
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheKeysWithoutTtl, exp_alerts: []}
-  - name: 'CacheKeysOverTtl: a family that the policy gives no end'
+  - name: 'CacheKeysOverTtl: ignores a family whose policy TTL is 0'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="cache", family="online_users"}', values: '0x100'}
@@ -152,7 +152,7 @@ tests:
         values: '10x100'
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheKeysOverTtl, exp_alerts: []}
-  - name: 'recorded: shares, where two machines have counted, and where there are no keys'
+  - name: 'recording rules: ratios handle duplicate reports and empty families'
     interval: 1m
     input_series:
       - {series: 'cistern_cache_family_keys{job="node", instance="redis2", deployment="cache", family="message"}', values: '100x20'}
@@ -200,7 +200,7 @@ tests:
         expr: 'deployment:cache_keys_unknown:ratio'
         exp_samples:
           - {labels: 'deployment:cache_keys_unknown:ratio{deployment="cache"}', value: 0.125}
-  - name: 'CacheKeysWithoutTtl, CacheKeysOverTtl, CacheKeysOfNoFamily: a cluster is its shards together, each counted once'
+  - name: 'CacheKeysWithoutTtl, CacheKeysOverTtl, CacheKeysOfNoFamily: sum the shards of a cluster, counting each once'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="feed", family="message"}', values: '300x100'}
@@ -240,7 +240,7 @@ tests:
       - {eval_time: 60m, alertname: CacheKeysOfNoFamily, exp_alerts: []}
     promql_expr_test:
       - {expr: 'family:cache_keys:max', eval_time: 60m, exp_samples: [{labels: 'family:cache_keys:max{deployment="feed", family="message"}', value: 3000}]}
-  - name: 'CacheWalkOld: one shard of a cluster'
+  - name: 'CacheWalkOld: fires if one shard is overdue'
     interval: 1m
     input_series:
       - {series: 'cistern:cache_family_ttl_seconds{deployment="feed", family="message"}', values: '300x100'}

@@ -1,16 +1,16 @@
-# Does each alert of citus_backup.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in citus_backup.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/citus_backup.yml
 group_eval_order: [thresholds, citus_backup]
 evaluation_interval: 1m
 tests:
-  - name: 'CitusBackupOld: two periods and a half, and a quarter of an hour'
+  - name: 'CitusBackupOld: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '-9900x60'}
       - {series: 'cistern_citus_backup_period_seconds{job="node", instance="worker1", deployment="citus"}', values: '3600x60'}
-      # that another node has one does not help this one
+      # A backup of another node does not count.
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '0x60'}
       - {series: 'cistern_citus_backup_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x60'}
     alert_rule_test:
@@ -20,7 +20,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><2h 51m 0s><worker1>'}
-  - name: 'CitusBackupOld: exactly two periods and a half, and a quarter of an hour'
+  - name: 'CitusBackupOld: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '-9600x60'}
@@ -29,11 +29,11 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: CitusBackupOld, exp_alerts: []}
       - {eval_time: 10m, alertname: CitusBackupOld, exp_alerts: []}
-  - name: 'CitusBackupOld: a day without one'
+  - name: 'CitusBackupOld: fires after a day without a backup'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_backups{job="node", instance="worker1", deployment="citus"}', values: '0x1600'}
-      # one that is new, one that has its first backup since, one that has lost its last
+      # A new node, one that has since taken its first backup, and one that has lost its last backup.
       - {series: 'cistern_citus_backup_backups{job="node", instance="new", deployment="citus"}', values: '_x200 0x1400'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="since", deployment="citus"}', values: '0x1400 1x200'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="lost", deployment="citus"}', values: '1x700 0x900'}
@@ -49,7 +49,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusBackupOld: declared for a day, and no node tells of any'
+  - name: 'CitusBackupOld: fires if backups are configured but no node reports for a day'
     interval: 1m
     input_series:
       - {series: 'cistern:citus_backup_declared{deployment="citus"}', values: '1x1600'}
@@ -60,14 +60,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
             exp_annotations: {values: '<citus>'}
-  - name: 'CitusBackupOld: declared, and one node tells of some'
+  - name: 'CitusBackupOld: does not fire if a node reports backups'
     interval: 1m
     input_series:
       - {series: 'cistern:citus_backup_declared{deployment="citus"}', values: '1x1600'}
       - {series: 'cistern_citus_backup_backups{job="node", instance="worker1", deployment="citus"}', values: '1x1600'}
     alert_rule_test:
       - {eval_time: 1600m, alertname: CitusBackupOld, exp_alerts: []}
-  - name: 'CitusBackupFailed: one with a backup before, and one without'
+  - name: 'CitusBackupFailed: fires with and without an earlier backup'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_run_success{job="node", instance="worker1", deployment="citus"}', values: '1 0x60'}
@@ -84,7 +84,7 @@ tests:
             exp_annotations: {values: '<citus><worker1><1h 11m 0s>'}
           - exp_labels: {deployment: citus, instance: worker2, job: node, severity: warning}
             exp_annotations: {values: '<citus><worker2>'}
-  - name: 'CitusBackupFailed: one that does not reach the repository, and one that was taken in the next run'
+  - name: 'CitusBackupFailed: ignores an unreachable repository and a successful retry'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_run_success{job="node", instance="worker1", deployment="citus"}', values: '0x60'}
@@ -94,7 +94,7 @@ tests:
     alert_rule_test:
       - {eval_time: 10m, alertname: CitusBackupFailed, exp_alerts: []}
       - {eval_time: 30m, alertname: CitusBackupFailed, exp_alerts: []}
-  - name: 'CitusBackupRepositoryUnreachable: one of two machines'
+  - name: 'CitusBackupRepositoryUnreachable: fires for the affected machine'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_repository_reachable{job="node", instance="worker1", deployment="citus"}', values: '1 0x60'}
@@ -106,7 +106,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusBackupRepositoryUnreachable: a run that fails of something else, and one that reaches it again'
+  - name: 'CitusBackupRepositoryUnreachable: ignores other failures and a recovered repository'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_repository_reachable{job="node", instance="worker1", deployment="citus"}', values: '1x60'}
@@ -115,12 +115,12 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: CitusBackupRepositoryUnreachable, exp_alerts: []}
       - {eval_time: 20m, alertname: CitusBackupRepositoryUnreachable, exp_alerts: []}
-  - name: 'CitusArchiveFailing: a segment that waits for a second too long'
+  - name: 'CitusArchiveFailing: fires if a segment waits longer than the threshold'
     interval: 1m
     input_series:
       - {series: 'citus_archive_waiting_seconds{job="postgresql", instance="worker1", deployment="citus", server="s:5432"}', values: '0 901x60'}
       - {series: 'cistern_citus_backup_check_success{job="node", instance="worker1", deployment="citus"}', values: '1x60'}
-      # nobody has checked yet
+      # No check has run yet.
       - {series: 'citus_archive_waiting_seconds{job="postgresql", instance="worker2", deployment="citus", server="s:5432"}', values: '0 960x60'}
     alert_rule_test:
       - {eval_time: 5m, alertname: CitusArchiveFailing, exp_alerts: []}
@@ -131,12 +131,12 @@ tests:
             exp_annotations: {values: '<worker1><15m 1s>'}
           - exp_labels: {instance: worker2, severity: critical}
             exp_annotations: {values: '<worker2><16m 0s>'}
-  - name: 'CitusArchiveFailing: two checks in a row'
+  - name: 'CitusArchiveFailing: fires after two consecutive failed checks'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_check_success{job="node", instance="worker1", deployment="citus"}', values: '1 0x100'}
       - {series: 'citus_archive_waiting_seconds{job="postgresql", instance="worker1", deployment="citus", server="s:5432"}', values: '0x100'}
-      # both of one node
+      # Both conditions on one node.
       - {series: 'cistern_citus_backup_check_success{job="node", instance="worker2", deployment="citus"}', values: '1 0x100'}
       - {series: 'citus_archive_waiting_seconds{job="postgresql", instance="worker2", deployment="citus", server="s:5432"}', values: '0x65 901x35'}
     alert_rule_test:
@@ -148,7 +148,7 @@ tests:
             exp_annotations: {values: '<worker1>'}
           - exp_labels: {instance: worker2, severity: critical}
             exp_annotations: {values: '<worker2><15m 1s>'}
-  - name: 'CitusArchiveFailing: one that waits for a quarter of an hour, and a check that failed once'
+  - name: 'CitusArchiveFailing: ignores a wait of exactly 15 minutes and a single failed check'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_check_success{job="node", instance="worker1", deployment="citus"}', values: '1x100'}
@@ -159,7 +159,7 @@ tests:
       - {eval_time: 30m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 72m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 90m, alertname: CitusArchiveFailing, exp_alerts: []}
-  - name: 'CitusRestorePointOld: two periods and a half, and a quarter of an hour'
+  - name: 'CitusRestorePointOld: fires after 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x200'}
@@ -171,7 +171,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
             exp_annotations: {values: '<citus><2h 51m 0s>'}
-  - name: 'CitusRestorePointOld: exactly two periods and a half, and a quarter of an hour, and then there is one'
+  - name: 'CitusRestorePointOld: does not fire at exactly 2.5 periods plus 15 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x166 9960x40'}
@@ -179,12 +179,12 @@ tests:
     alert_rule_test:
       - {eval_time: 171m, alertname: CitusRestorePointOld, exp_alerts: []}
       - {eval_time: 190m, alertname: CitusRestorePointOld, exp_alerts: []}
-  - name: 'CitusRestorePointOld: a day without one'
+  - name: 'CitusRestorePointOld: fires after a day without a restore point'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '0x1600'}
       - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x1600'}
-      # one that is new
+      # A new cluster.
       - {series: 'cistern_citus_backup_point_timestamp_seconds{job="node", instance="other1", deployment="other"}', values: '_x200 0x1400'}
       - {series: 'cistern_citus_backup_point_period_seconds{job="node", instance="other1", deployment="other"}', values: '3600x1600'}
     alert_rule_test:
@@ -194,7 +194,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
             exp_annotations: {values: '<citus>'}
-  - name: 'CitusBackupVerificationFailed: one of two nodes'
+  - name: 'CitusBackupVerificationFailed: fires for the affected node'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_verify_success{job="node", instance="worker1", deployment="citus"}', values: '1 0x60'}
@@ -206,7 +206,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusBackupVerificationFailed: it was verified in the next run'
+  - name: 'CitusBackupVerificationFailed: ignores a successful retry'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_verify_success{job="node", instance="worker1", deployment="citus"}', values: '0x4 1x60'}
@@ -214,12 +214,12 @@ tests:
     alert_rule_test:
       - {eval_time: 5m, alertname: CitusBackupVerificationFailed, exp_alerts: []}
       - {eval_time: 20m, alertname: CitusBackupVerificationFailed, exp_alerts: []}
-  - name: 'CitusBackupUnverified: two periods and a half'
+  - name: 'CitusBackupUnverified: fires after 2.5 periods'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_verified_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '60x200'}
       - {series: 'cistern_citus_backup_verify_period_seconds{job="node", instance="worker1", deployment="citus"}', values: '3600x200'}
-      # one that is new, one that was verified later, one that never is by its schedule
+      # A new node, one that was verified later, and one without a verification schedule.
       - {series: 'cistern_citus_backup_verified_timestamp_seconds{job="node", instance="new", deployment="citus"}', values: '0x200'}
       - {series: 'cistern_citus_backup_verify_period_seconds{job="node", instance="new", deployment="citus"}', values: '3600x200'}
       - {series: 'cistern_citus_backup_verified_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
@@ -232,14 +232,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: node, severity: warning}
             exp_annotations: {values: '<citus><worker1><2h 46m 0s>'}
-  - name: 'CitusBackupUnverified: exactly two periods and a half, and then it is verified'
+  - name: 'CitusBackupUnverified: does not fire at exactly 2.5 periods'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_verified_timestamp_seconds{job="node", instance="worker1", deployment="citus"}', values: '60x151 9060x40'}
       - {series: 'cistern_citus_backup_verify_period_seconds{job="node", instance="worker1", deployment="citus"}', values: '3600x200'}
     alert_rule_test:
       - {eval_time: 170m, alertname: CitusBackupUnverified, exp_alerts: []}
-  - name: 'CitusBackupShrunk: less than half of a gibibyte'
+  - name: 'CitusBackupShrunk: fires if a 1 GiB backup shrinks by more than half'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_bytes{job="node", instance="worker1", deployment="citus"}', values: '1073741824 535796759x60'}
@@ -262,7 +262,7 @@ tests:
           - exp_labels: {deployment: citus, instance: db1, job: node, severity: warning}
             exp_annotations: {values: '<citus><db1><25%>'}
       - {eval_time: 32m, alertname: CitusBackupShrunk, exp_alerts: []}
-  - name: 'CitusBackupShrunk: half of it, a small one, and the first one'
+  - name: 'CitusBackupShrunk: ignores exactly half, small backups and the first backup'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_bytes{job="node", instance="worker1", deployment="citus"}', values: '536870912x60'}

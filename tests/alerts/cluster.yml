@@ -1,4 +1,4 @@
-# Does each alert of cluster.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in cluster.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/deployment.yml
@@ -6,7 +6,7 @@ rule_files:
 group_eval_order: [thresholds, deployment, cluster]
 evaluation_interval: 1m
 tests:
-  - name: 'RedisClusterDown: no node serves'
+  - name: 'RedisClusterDown: fires if all nodes report a failed state'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '1x3 0x30'}
@@ -19,7 +19,7 @@ tests:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed>'}
       - {eval_time: 5m, alertname: RedisClusterNodeCutOff, exp_alerts: []}
-  - name: 'RedisClusterNodeCutOff: one refuses, and another serves'
+  - name: 'RedisClusterNodeCutOff: fires if one node fails while another is ok'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '1x30'}
@@ -32,7 +32,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: redis, deployment: feed, instance: feed2, severity: critical}
             exp_annotations: {values: '<feed><feed2>'}
-  - name: 'RedisClusterDown: a node serves, or it is no cluster'
+  - name: 'RedisClusterDown: ignores a cluster with a working node, and other deployment modes'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '0x30'}
@@ -40,7 +40,7 @@ tests:
       - {series: 'redis_cluster_enabled{job="redis", deployment="cache", instance="redis1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisClusterDown, exp_alerts: []}
-  - name: 'RedisSlotsUnserved: a primary is gone without a successor; one node does not know it, another is cut off'
+  - name: 'RedisSlotsUnserved: fires for a lost primary although the nodes disagree'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '1x60'}
@@ -56,7 +56,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed><5462>'}
-  - name: 'RedisSlotsUnserved: nobody serves, as all slots have to be there'
+  - name: 'RedisSlotsUnserved: fires if the cluster is down because it requires full coverage'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '0x60'}
@@ -69,7 +69,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed><5462>'}
-  - name: 'RedisSlotsUnserved: all are served, and a node that is cut off does not see it'
+  - name: 'RedisSlotsUnserved: ignores the view of an isolated node'
     interval: 1m
     input_series:
       - {series: 'redis_cluster_state{job="redis", deployment="feed", instance="feed1"}', values: '1x60'}
@@ -78,7 +78,7 @@ tests:
       - {series: 'redis_cluster_slots_ok{job="redis", deployment="feed", instance="feed2"}', values: '5461x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisSlotsUnserved, exp_alerts: []}
-  - name: 'RedisShardReplicasMissing: a primary has fewer than the others'
+  - name: 'RedisShardReplicasMissing: fires for a primary with too few replicas'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_shard_replicas{deployment="feed"}', values: '1x60'}
@@ -95,7 +95,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: redis, deployment: feed, instance: feed2, severity: warning}
             exp_annotations: {values: '<feed><feed2><1>'}
-  - name: 'RedisShardReplicasMissing: each has its own, none is wanted, or it is no cluster'
+  - name: 'RedisShardReplicasMissing: ignores complete shards, clusters without replicas and other deployment modes'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_shard_replicas{deployment="feed"}', values: '1x60'}
@@ -108,7 +108,7 @@ tests:
       - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '0x60'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisShardReplicasMissing, exp_alerts: []}
-  - name: 'RedisClusterStranger: a node more than declared, which not all of them know'
+  - name: 'RedisClusterStranger: fires if any node knows an undeclared node'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_nodes{deployment="feed"}', values: '6x60'}
@@ -121,15 +121,15 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: feed, severity: critical}
             exp_annotations: {values: '<feed><1>'}
-  - name: 'RedisClusterStranger: those of the inventory, or one less'
+  - name: 'RedisClusterStranger: ignores the declared number of nodes or fewer'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_nodes{deployment="feed"}', values: '6x60'}
       - {series: 'redis_cluster_known_nodes{job="redis", deployment="feed", instance="feed1"}', values: '6x3 5x60'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisClusterStranger, exp_alerts: []}
-  # what is right for a deployment with one primary is not for one with several
-  - name: 'a cluster where all is well: three primaries, each with its replica'
+  # The rules for a single primary must not apply to a cluster.
+  - name: 'no alert fires for a healthy cluster with three shards'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="feed"}', values: '0x60'}

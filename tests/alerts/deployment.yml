@@ -1,11 +1,11 @@
-# Does each alert of deployment.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in deployment.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/deployment.yml
 group_eval_order: [thresholds, deployment]
 evaluation_interval: 1m
 tests:
-  - name: 'RedisNoPrimary: all that is left are replicas'
+  - name: 'RedisNoPrimary: fires if only replicas remain'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -19,7 +19,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisNoPrimary: nothing is left'
+  - name: 'RedisNoPrimary: fires if all instances are down'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -31,7 +31,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisNoPrimary: one is there, or none is wanted'
+  - name: 'RedisNoPrimary: does not fire if a primary exists or none is expected'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -41,7 +41,7 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="alone", instance="a1", role="slave"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisNoPrimary, exp_alerts: []}
-  - name: 'RedisNoPrimary: a standalone instance or a whole cluster is down, but not a replica'
+  - name: 'RedisNoPrimary: fires for a standalone instance or a whole cluster, but not for a replica'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="alone"}', values: '0x9'}
@@ -68,7 +68,7 @@ tests:
             exp_annotations: {values: '<alone>'}
           - exp_labels: {deployment: lost, severity: critical}
             exp_annotations: {values: '<lost>'}
-  - name: 'RedisSentinelPrimaryDown: all Sentinels report it, not just one'
+  - name: 'RedisSentinelPrimaryDown: fires only if all Sentinels report the primary down'
     interval: 1m
     input_series:
       - {series: 'redis_sentinel_master_status{job="sentinel", instance="a", master_name="cache"}', values: '1 0x9'}
@@ -82,7 +82,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisTwoPrimaries: two say that they are'
+  - name: 'RedisTwoPrimaries: fires if two instances report the primary role'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -97,7 +97,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><2><redis1><redis2>'}
-  - name: 'RedisTwoPrimaries: one primary, and instances that know nothing of each other'
+  - name: 'RedisTwoPrimaries: ignores a single primary and standalone instances'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -108,7 +108,7 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="alone", instance="a2", role="master"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisTwoPrimaries, exp_alerts: []}
-  - name: 'RedisFailover: another is primary than before'
+  - name: 'RedisFailover: fires when the primary changes'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -129,7 +129,7 @@ tests:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><redis2>'}
       - {eval_time: 26m, alertname: RedisFailover, exp_alerts: []}
-  - name: 'RedisFailover: the first day, and a primary that was only restarted'
+  - name: 'RedisFailover: ignores a new deployment and a restarted primary'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -142,7 +142,7 @@ tests:
     alert_rule_test:
       - {eval_time: 12m, alertname: RedisFailover, exp_alerts: []}
       - {eval_time: 16m, alertname: RedisFailover, exp_alerts: []}
-  - name: 'RedisReplicationLinkDown: no link for two minutes'
+  - name: 'RedisReplicationLinkDown: fires after two minutes without a link'
     interval: 1m
     input_series:
       - series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2", master_host="192.0.2.1", master_port="6379"}'
@@ -156,7 +156,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: redis, master_host: "192.0.2.1", master_port: "6379", severity: warning}
             exp_annotations: {values: '<cache><redis2><192.0.2.1><6379>'}
-  - name: 'RedisReplicationLinkDown: a link that comes back, and a primary that needs none'
+  - name: 'RedisReplicationLinkDown: ignores a link that recovers, and primaries'
     interval: 1m
     input_series:
       - series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2", master_host="192.0.2.1", master_port="6379"}'
@@ -165,7 +165,7 @@ tests:
     alert_rule_test:
       - {eval_time: 3m, alertname: RedisReplicationLinkDown, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisReplicationLinkDown, exp_alerts: []}
-  - name: 'RedisReplicaLag: more than 10 MiB, and 10 MiB'
+  - name: 'RedisReplicaLag: fires above 10 MiB'
     interval: 1m
     input_series:
       - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis1"}', values: '20000000x30'}
@@ -185,7 +185,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning, slave_ip: "192.0.2.2", slave_port: "6379", slave_state: online}
             exp_annotations: {values: '<cache><redis1><192.0.2.2><6379><10Mi>'}
-  - name: 'RedisReplicaLag: 10 MiB, and one that still copies'
+  - name: 'RedisReplicaLag: ignores exactly 10 MiB and a replica in its initial sync'
     interval: 1m
     input_series:
       - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis1"}', values: '20000000x30'}
@@ -197,7 +197,7 @@ tests:
         values: '0x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisReplicaLag, exp_alerts: []}
-  - name: 'RedisReplicasMissing: one of two'
+  - name: 'RedisReplicasMissing: fires if one of two replicas is missing'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -212,7 +212,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><1>'}
-  - name: 'RedisReplicasMissing: as many as wanted, and none wanted'
+  - name: 'RedisReplicasMissing: does not fire with the expected number of replicas'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x60'}
@@ -225,7 +225,7 @@ tests:
       - {series: 'redis_connected_slaves{job="redis", deployment="alone", instance="a1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisReplicasMissing, exp_alerts: []}
-  - name: 'RedisWritesRefused: the last good replica is too far behind, the other still copies'
+  - name: 'RedisWritesRefused: fires if one replica lags and the other is still syncing'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_min_replicas{deployment="cache"}', values: '1x60'}
@@ -243,7 +243,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><0>'}
-  - name: 'RedisWritesRefused: no replica at all'
+  - name: 'RedisWritesRefused: fires without any replica'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_min_replicas{deployment="cache"}', values: '1x60'}
@@ -256,7 +256,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><0>'}
-  - name: 'RedisWritesRefused: just enough, none needed, no primary'
+  - name: 'RedisWritesRefused: ignores enough replicas, no minimum and no primary'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_min_replicas{deployment="cache"}', values: '1x60'}
@@ -272,7 +272,7 @@ tests:
       - {series: 'redis_instance_info{job="redis", deployment="gone", instance="g1", role="slave"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisWritesRefused, exp_alerts: []}
-  - name: 'RedisWritesRefused: late, and as late as the deployment may be'
+  - name: 'RedisWritesRefused: uses the maximum lag of the deployment'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_min_replicas{deployment="slow"}', values: '1x60'}
@@ -282,7 +282,7 @@ tests:
         values: '15x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisWritesRefused, exp_alerts: []}
-  - name: 'RedisSentinelDown: nobody answers'
+  - name: 'RedisSentinelDown: fires if the Sentinel does not respond'
     interval: 1m
     input_series:
       - {series: 'redis_up{job="sentinel", instance="redis1"}', values: '1 0x30'}
@@ -294,7 +294,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
             exp_annotations: {values: '<redis1>'}
-  - name: 'RedisSentinelDown: it answers and refuses a command; an instance is down'
+  - name: 'RedisSentinelDown: ignores a denied command and a Redis instance that is down'
     interval: 1m
     input_series:
       - {series: 'redis_up{job="sentinel", instance="redis1"}', values: '0x30'}
@@ -302,7 +302,7 @@ tests:
       - {series: 'redis_up{job="redis", deployment="cache", instance="redis2"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisSentinelDown, exp_alerts: []}
-  - name: 'RedisSentinelQuorumLost: none of them reaches it'
+  - name: 'RedisSentinelQuorumLost: fires if no Sentinel has a quorum'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -321,7 +321,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisSentinelQuorumLost: none is known'
+  - name: 'RedisSentinelQuorumLost: fires if no Sentinel reports'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -333,7 +333,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisSentinelQuorumLost: one is cut off, the others are enough'
+  - name: 'RedisSentinelQuorumLost: ignores one isolated Sentinel'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -343,12 +343,12 @@ tests:
         values: '1x30'
       - series: 'redis_sentinel_master_ckquorum_status{job="sentinel", instance="redis3", master_name="cache", message="OK"}'
         values: '1x30'
-      # of whom only that one tells how many it reaches
+      # Only the isolated Sentinel reports how many Sentinels it reaches.
       - series: 'redis_sentinel_master_ok_sentinels{job="sentinel", instance="redis1", master_name="cache", master_address="192.0.2.1:6379"}'
         values: '1x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisSentinelQuorumLost, exp_alerts: []}
-  - name: 'RedisSentinelQuorumLost: an exporter that does not ask for it, one is gone'
+  - name: 'RedisSentinelQuorumLost: with an old exporter, ignores the loss of one Sentinel'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -358,7 +358,7 @@ tests:
         values: '1x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisSentinelQuorumLost, exp_alerts: []}
-  - name: 'RedisSentinelQuorumLost: an exporter that does not ask for it, two are gone'
+  - name: 'RedisSentinelQuorumLost: with an old exporter, fires on the loss of two Sentinels'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -371,7 +371,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
-  - name: 'RedisSentinelsMissing: one reaches only two'
+  - name: 'RedisSentinelsMissing: fires if a Sentinel reaches only two of three'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -386,7 +386,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><1>'}
-  - name: 'RedisSentinelsMissing: all reach all'
+  - name: 'RedisSentinelsMissing: does not fire if all Sentinels reach each other'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x60'}
@@ -396,7 +396,7 @@ tests:
         values: '3x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisSentinelsMissing, exp_alerts: []}
-  - name: 'RedisSentinelsDisagree: one has not heard of the failover'
+  - name: 'RedisSentinelsDisagree: fires if one Sentinel missed the failover'
     interval: 1m
     input_series:
       - series: >-
@@ -418,7 +418,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache><2>'}
-  - name: 'RedisSentinelsDisagree: they agree again, within two minutes'
+  - name: 'RedisSentinelsDisagree: ignores a disagreement shorter than two minutes'
     interval: 1m
     input_series:
       - series: >-
@@ -436,7 +436,7 @@ tests:
     alert_rule_test:
       - {eval_time: 3m, alertname: RedisSentinelsDisagree, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisSentinelsDisagree, exp_alerts: []}
-  - name: 'RedisSentinelTilt: one does not take part'
+  - name: 'RedisSentinelTilt: fires for a Sentinel in TILT mode'
     interval: 1m
     input_series:
       - {series: 'redis_sentinel_tilt{job="sentinel", instance="redis1"}', values: '0 1x30'}
@@ -448,14 +448,14 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
             exp_annotations: {values: '<redis1>'}
-  - name: 'RedisSentinelTilt: for a moment'
+  - name: 'RedisSentinelTilt: ignores a brief TILT'
     interval: 1m
     input_series:
       - {series: 'redis_sentinel_tilt{job="sentinel", instance="redis1"}', values: '0 1 0x30'}
     alert_rule_test:
       - {eval_time: 2m, alertname: RedisSentinelTilt, exp_alerts: []}
       - {eval_time: 10m, alertname: RedisSentinelTilt, exp_alerts: []}
-  - name: 'recorded: roles, and replicas that count'
+  - name: 'recording rules: roles and good replicas are counted'
     interval: 1m
     input_series:
       - {series: 'cistern:redis_max_lag_seconds{deployment="cache"}', values: '10x60'}

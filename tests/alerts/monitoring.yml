@@ -1,11 +1,11 @@
-# Does each alert of monitoring.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in monitoring.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/monitoring.yml
 group_eval_order: [thresholds, monitoring]
 evaluation_interval: 1m
 tests:
-  - name: 'Watchdog: always'
+  - name: 'Watchdog: always fires'
     interval: 1m
     alert_rule_test:
       - eval_time: 0m
@@ -16,7 +16,7 @@ tests:
         alertname: Watchdog
         exp_alerts:
           - exp_labels: {severity: "none"}
-  - name: 'PrometheusConfigReloadFailed: the last one is refused'
+  - name: 'PrometheusConfigReloadFailed: fires if the last reload failed'
     interval: 1m
     input_series:
       - {series: 'prometheus_config_last_reload_successful{job="prometheus", instance="monitor1"}', values: '1 0x30'}
@@ -27,13 +27,13 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
             exp_annotations: {values: '<monitor1>'}
-  - name: 'PrometheusConfigReloadFailed: it is in effect'
+  - name: 'PrometheusConfigReloadFailed: does not fire after a successful reload'
     interval: 1m
     input_series:
       - {series: 'prometheus_config_last_reload_successful{job="prometheus", instance="monitor1"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PrometheusConfigReloadFailed, exp_alerts: []}
-  - name: 'PrometheusRuleFailures: a group fails again and again'
+  - name: 'PrometheusRuleFailures: fires on repeated failures'
     interval: 1m
     input_series:
       - series: >-
@@ -46,7 +46,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, rule_group: "/etc/prometheus/rules/redis.yml;redis", severity: critical}
             exp_annotations: {values: '<monitor1></etc/prometheus/rules/redis.yml;redis>'}
-  - name: 'PrometheusRuleFailures: it failed once, before'
+  - name: 'PrometheusRuleFailures: ignores an earlier single failure'
     interval: 1m
     input_series:
       - series: >-
@@ -54,7 +54,7 @@ tests:
         values: '4x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: PrometheusRuleFailures, exp_alerts: []}
-  - name: 'PrometheusNotificationsFailing: refused'
+  - name: 'PrometheusNotificationsFailing: fires on send errors'
     interval: 1m
     input_series:
       - series: 'prometheus_notifications_errors_total{job="prometheus", instance="monitor1", alertmanager="http://127.0.0.1:9093/api/v2/alerts"}'
@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {alertmanager: "http://127.0.0.1:9093/api/v2/alerts", instance: monitor1, job: prometheus, severity: critical}
             exp_annotations: {values: '<monitor1><1>'}
-  - name: 'PrometheusNotificationsFailing: dropped'
+  - name: 'PrometheusNotificationsFailing: fires on dropped notifications'
     interval: 1m
     input_series:
       - series: 'prometheus_notifications_errors_total{job="prometheus", instance="monitor1", alertmanager="http://127.0.0.1:9093/api/v2/alerts"}'
@@ -80,7 +80,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
             exp_annotations: {values: '<monitor1><1>'}
-  - name: 'PrometheusNotificationsFailing: none'
+  - name: 'PrometheusNotificationsFailing: does not fire without errors'
     interval: 1m
     input_series:
       - series: 'prometheus_notifications_errors_total{job="prometheus", instance="monitor1", alertmanager="http://127.0.0.1:9093/api/v2/alerts"}'
@@ -88,7 +88,7 @@ tests:
       - {series: 'prometheus_notifications_dropped_total{job="prometheus", instance="monitor1"}', values: '5x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PrometheusNotificationsFailing, exp_alerts: []}
-  - name: 'PrometheusNoAlertmanager: none is known'
+  - name: 'PrometheusNoAlertmanager: fires if no Alertmanager is discovered'
     interval: 1m
     input_series:
       - {series: 'prometheus_notifications_alertmanagers_discovered{job="prometheus", instance="monitor1"}', values: '1 0x30'}
@@ -99,13 +99,13 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: prometheus, severity: critical}
             exp_annotations: {values: '<monitor1>'}
-  - name: 'PrometheusNoAlertmanager: one is known'
+  - name: 'PrometheusNoAlertmanager: does not fire if an Alertmanager is discovered'
     interval: 1m
     input_series:
       - {series: 'prometheus_notifications_alertmanagers_discovered{job="prometheus", instance="monitor1"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PrometheusNoAlertmanager, exp_alerts: []}
-  - name: 'AlertmanagerDown: no answer'
+  - name: 'AlertmanagerDown: fires if the scrape fails'
     interval: 1m
     input_series:
       - {series: 'up{job="alertmanager", instance="monitor1"}', values: '1 0x30'}
@@ -116,14 +116,14 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: alertmanager, severity: critical}
             exp_annotations: {values: '<monitor1>'}
-  - name: 'AlertmanagerDown: it answers'
+  - name: 'AlertmanagerDown: does not fire if the scrape succeeds'
     interval: 1m
     input_series:
       - {series: 'up{job="alertmanager", instance="monitor1"}', values: '1x30'}
       - {series: 'up{job="node", instance="redis1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: AlertmanagerDown, exp_alerts: []}
-  - name: 'AlertmanagerConfigReloadFailed: the last one is refused'
+  - name: 'AlertmanagerConfigReloadFailed: fires if the last reload failed'
     interval: 1m
     input_series:
       - {series: 'alertmanager_config_last_reload_successful{job="alertmanager", instance="monitor1"}', values: '1 0x30'}
@@ -134,13 +134,13 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, job: alertmanager, severity: critical}
             exp_annotations: {values: '<monitor1>'}
-  - name: 'AlertmanagerConfigReloadFailed: it is in effect'
+  - name: 'AlertmanagerConfigReloadFailed: does not fire after a successful reload'
     interval: 1m
     input_series:
       - {series: 'alertmanager_config_last_reload_successful{job="alertmanager", instance="monitor1"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: AlertmanagerConfigReloadFailed, exp_alerts: []}
-  - name: 'AlertmanagerNotificationsFailing: a receiver refuses'
+  - name: 'AlertmanagerNotificationsFailing: fires if a receiver rejects notifications'
     interval: 1m
     input_series:
       - series: 'alertmanager_notifications_failed_total{job="alertmanager", instance="monitor1", integration="webhook"}'
@@ -152,7 +152,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: monitor1, integration: webhook, job: alertmanager, severity: critical}
             exp_annotations: {values: '<monitor1><webhook><1>'}
-  - name: 'AlertmanagerNotificationsFailing: it did, before'
+  - name: 'AlertmanagerNotificationsFailing: ignores earlier failures'
     interval: 1m
     input_series:
       - {series: 'alertmanager_notifications_failed_total{job="alertmanager", instance="monitor1", integration="webhook"}', values: '5x30'}

@@ -1,11 +1,11 @@
-# Does each alert of node.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in node.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/node.yml
 group_eval_order: [thresholds, node]
 evaluation_interval: 1m
 tests:
-  - name: 'NodeDown: no answer'
+  - name: 'NodeDown: fires if the scrape fails'
     interval: 1m
     input_series:
       - {series: 'up{job="node", instance="redis1"}', values: '1 0x30'}
@@ -17,14 +17,14 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: critical}
             exp_annotations: {values: '<redis1>'}
-  - name: 'NodeDown: something else on it is down'
+  - name: 'NodeDown: ignores other jobs on the machine'
     interval: 1m
     input_series:
       - {series: 'up{job="node", instance="redis1"}', values: '1x30'}
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: NodeDown, exp_alerts: []}
-  - name: 'NodeRebooted: for a quarter of an hour after the start'
+  - name: 'NodeRebooted: fires for 15 minutes after boot'
     interval: 1m
     input_series:
       - {series: 'node_boot_time_seconds{job="node", instance="redis1"}', values: '0x60'}
@@ -41,14 +41,14 @@ tests:
           - exp_labels: {instance: redis1, job: node, severity: info}
             exp_annotations: {values: '<redis1><14m 0s>'}
       - {eval_time: 15m, alertname: NodeRebooted, exp_alerts: []}
-  - name: 'NodeRebooted: a quarter of an hour ago, and no figure'
+  - name: 'NodeRebooted: ignores an older boot and a missing metric'
     interval: 1m
     input_series:
       - {series: 'node_boot_time_seconds{job="node", instance="redis1"}', values: '0x60'}
       - {series: 'up{job="node", instance="redis2"}', values: '1x60'}
     alert_rule_test:
       - {eval_time: 15m, alertname: NodeRebooted, exp_alerts: []}
-  - name: 'NodeDiskLow: under the limit, and at it'
+  - name: 'NodeDiskLow: fires only below the threshold'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -76,7 +76,7 @@ tests:
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: warning}
             exp_annotations: {values: '</dev/vda><redis1><14%>'}
-  - name: 'NodeDiskLow: at the limit, read-only, in memory, of size 0'
+  - name: 'NodeDiskLow: ignores the exact threshold and read-only, in-memory or empty file systems'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -105,7 +105,7 @@ tests:
         values: '0x60'
     alert_rule_test:
       - {eval_time: 40m, alertname: NodeDiskLow, exp_alerts: []}
-  - name: 'NodeDiskFull: under the limit, and at it'
+  - name: 'NodeDiskFull: fires only below the threshold'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -127,7 +127,7 @@ tests:
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: critical}
             exp_annotations: {values: '</dev/vda><redis1><4%>'}
-  - name: 'NodeDiskFull: at the limit'
+  - name: 'NodeDiskFull: does not fire at the exact threshold'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -138,7 +138,7 @@ tests:
         values: '0x60'
     alert_rule_test:
       - {eval_time: 40m, alertname: NodeDiskFull, exp_alerts: []}
-  - name: 'NodeDiskFilling: full within a day, and in two'
+  - name: 'NodeDiskFilling: fires if the disk fills in one day, but not in two'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -161,7 +161,7 @@ tests:
         exp_alerts:
           - exp_labels: {device: "/dev/vda", instance: redis1, severity: warning}
             exp_annotations: {values: '</dev/vda><redis1>'}
-  - name: 'NodeDiskFilling: much is left, or it grows no more'
+  - name: 'NodeDiskFilling: ignores a mostly empty disk and growth that has stopped'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -184,7 +184,7 @@ tests:
         values: '0x450'
     alert_rule_test:
       - {eval_time: 440m, alertname: NodeDiskFilling, exp_alerts: []}
-  - name: 'NodeDiskFilling: half of it is left, or nothing any more'
+  - name: 'NodeDiskFilling: ignores a half-empty disk and one that is already full'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'
@@ -201,7 +201,7 @@ tests:
         values: '0x500'
     alert_rule_test:
       - {eval_time: 425m, alertname: NodeDiskFilling, exp_alerts: []}
-  - name: 'NodeMemoryLow: under the limit, and at it'
+  - name: 'NodeMemoryLow: fires only below the threshold'
     interval: 1m
     input_series:
       - {series: 'node_memory_MemAvailable_bytes{job="node", instance="redis1"}', values: '50 9x60'}
@@ -215,7 +215,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
             exp_annotations: {values: '<redis1><9%>'}
-  - name: 'NodeMemoryLow: at the limit, and no figure'
+  - name: 'NodeMemoryLow: ignores the exact threshold and a missing metric'
     interval: 1m
     input_series:
       - {series: 'node_memory_MemAvailable_bytes{job="node", instance="redis1"}', values: '10x60'}
@@ -224,7 +224,7 @@ tests:
       - {series: 'node_memory_MemTotal_bytes{job="node", instance="redis2"}', values: '100x60'}
     alert_rule_test:
       - {eval_time: 40m, alertname: NodeMemoryLow, exp_alerts: []}
-  - name: 'NodeOomKill: a process was killed'
+  - name: 'NodeOomKill: fires after an OOM kill'
     interval: 1m
     input_series:
       - {series: 'node_vmstat_oom_kill{job="node", instance="redis1"}', values: '3x10 4x40'}
@@ -237,14 +237,14 @@ tests:
           - exp_labels: {instance: redis1, job: node, severity: critical}
             exp_annotations: {values: '<redis1>'}
       - {eval_time: 22m, alertname: NodeOomKill, exp_alerts: []}
-  - name: 'NodeOomKill: long ago, and a reboot'
+  - name: 'NodeOomKill: ignores old kills and a counter reset'
     interval: 1m
     input_series:
       - {series: 'node_vmstat_oom_kill{job="node", instance="redis1"}', values: '3x50'}
       - {series: 'node_vmstat_oom_kill{job="node", instance="redis2"}', values: '3x10 0x40'}
     alert_rule_test:
       - {eval_time: 12m, alertname: NodeOomKill, exp_alerts: []}
-  - name: 'NodeClockSkew: ahead, behind, and at the limit'
+  - name: 'NodeClockSkew: fires for an offset above the threshold in either direction'
     interval: 1m
     input_series:
       - {series: 'node_timex_offset_seconds{job="node", instance="redis1"}', values: '0 0.11x40'}
@@ -259,14 +259,14 @@ tests:
             exp_annotations: {values: '<redis1><110ms>'}
           - exp_labels: {instance: redis2, job: node, severity: warning}
             exp_annotations: {values: '<redis2><110ms>'}
-  - name: 'NodeClockSkew: at the limit, ahead and behind'
+  - name: 'NodeClockSkew: does not fire at the exact threshold'
     interval: 1m
     input_series:
       - {series: 'node_timex_offset_seconds{job="node", instance="redis1"}', values: '0.1x40'}
       - {series: 'node_timex_offset_seconds{job="node", instance="redis2"}', values: '-0.1x40'}
     alert_rule_test:
       - {eval_time: 30m, alertname: NodeClockSkew, exp_alerts: []}
-  - name: 'NodeClockUnsynchronised: nobody has set it'
+  - name: 'NodeClockUnsynchronised: fires if the clock is not synchronized'
     interval: 1m
     input_series:
       - {series: 'node_timex_sync_status{job="node", instance="redis1"}', values: '1 0x60'}
@@ -282,7 +282,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
             exp_annotations: {values: '<redis1>'}
-  - name: 'NodeClockUnsynchronised: set, or not set for a short time'
+  - name: 'NodeClockUnsynchronised: ignores a synchronized clock and a brief loss of sync'
     interval: 1m
     input_series:
       - {series: 'node_timex_sync_status{job="node", instance="redis2"}', values: '1x60'}
@@ -291,7 +291,7 @@ tests:
       - {series: 'node_timex_maxerror_seconds{job="node", instance="redis3"}', values: '15x60'}
     alert_rule_test:
       - {eval_time: 50m, alertname: NodeClockUnsynchronised, exp_alerts: []}
-  - name: 'NodeUnitFailed: a unit of ours'
+  - name: 'NodeUnitFailed: fires for a managed unit'
     interval: 1m
     input_series:
       - series: 'node_systemd_unit_state{job="node", instance="redis1", name="cistern-walk.service", state="failed", type="simple"}'
@@ -309,7 +309,7 @@ tests:
             exp_annotations: {values: '<redis1><cistern-walk.service>'}
           - exp_labels: {instance: redis1, job: node, name: "postgresql@17-citus.service", severity: warning, state: failed, type: simple}
             exp_annotations: {values: '<redis1><postgresql@17-citus.service>'}
-  - name: 'NodeUnitFailed: another''s, or one that is well'
+  - name: 'NodeUnitFailed: ignores unrelated and healthy units'
     interval: 1m
     input_series:
       - series: 'node_systemd_unit_state{job="node", instance="redis1", name="smartd.service", state="failed", type="simple"}'
@@ -320,7 +320,7 @@ tests:
         values: '1x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: NodeUnitFailed, exp_alerts: []}
-  - name: 'NodeCertificateEnds: in less than two weeks'
+  - name: 'NodeCertificateEnds: fires less than two weeks before expiry'
     interval: 1m
     input_series:
       - {series: 'cistern_certificate_end_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '1209600x60'}
@@ -331,13 +331,13 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, path: /etc/ssl/a.crt, severity: critical}
             exp_annotations: {values: '<redis1></etc/ssl/a.crt><13d 23h 40m 0s>'}
-  - name: 'NodeCertificateEnds: a month is left'
+  - name: 'NodeCertificateEnds: does not fire a month before expiry'
     interval: 1m
     input_series:
       - {series: 'cistern_certificate_end_seconds{job="node", instance="redis1", path="/etc/ssl/a.crt"}', values: '2592000x60'}
     alert_rule_test:
       - {eval_time: 50m, alertname: NodeCertificateEnds, exp_alerts: []}
-  - name: 'NodeTextfileBroken: it cannot be read'
+  - name: 'NodeTextfileBroken: fires if a file is unreadable'
     interval: 1m
     input_series:
       - {series: 'node_textfile_scrape_error{job="node", instance="redis1"}', values: '0 1x30'}
@@ -349,14 +349,14 @@ tests:
         exp_alerts:
           - exp_labels: {instance: redis1, job: node, severity: warning}
             exp_annotations: {values: '<redis1>'}
-  - name: 'NodeTextfileBroken: it can, and there is none'
+  - name: 'NodeTextfileBroken: ignores readable files and a missing metric'
     interval: 1m
     input_series:
       - {series: 'node_textfile_scrape_error{job="node", instance="redis1"}', values: '0x30'}
       - {series: 'up{job="node", instance="redis2"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 25m, alertname: NodeTextfileBroken, exp_alerts: []}
-  - name: 'recorded: a device of size 0'
+  - name: 'recording rules: a device of size 0 has no ratio'
     interval: 1m
     input_series:
       - series: 'node_filesystem_avail_bytes{job="node", instance="redis1", device="/dev/vda", mountpoint="/", fstype="ext4"}'

@@ -1,11 +1,11 @@
-# Does each alert of postgresql.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in postgresql.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/postgresql.yml
 group_eval_order: [thresholds, postgresql]
 evaluation_interval: 1m
 tests:
-  - name: 'PostgresqlDown: no answer'
+  - name: 'PostgresqlDown: fires if the server does not respond'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker1"}', values: '1 0x30'}
@@ -17,14 +17,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: critical}
             exp_annotations: {values: '<worker1>'}
-  - name: 'PostgresqlDown: it answers, or nobody asks'
+  - name: 'PostgresqlDown: ignores a running server and a missing metric'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker2"}', values: '1x30'}
       - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlDown, exp_alerts: []}
-  - name: 'PostgresqlReadOnly: one of two nodes'
+  - name: 'PostgresqlReadOnly: fires for the read-only node'
     interval: 1m
     input_series:
       - {series: 'citus_local_read_only{job="postgresql", deployment="citus", instance="worker1"}', values: '0 1x9'}
@@ -36,7 +36,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, job: postgresql, severity: critical}
             exp_annotations: {values: '<worker1>'}
-  - name: 'PostgresqlExporterBlind: no exporter, or a query that fails'
+  - name: 'PostgresqlExporterBlind: fires if the exporter is down or a query fails'
     interval: 1m
     input_series:
       - {series: 'up{job="postgresql", deployment="citus", instance="worker1"}', values: '1 0x30'}
@@ -53,7 +53,7 @@ tests:
             exp_annotations: {values: '<worker1>'}
           - exp_labels: {deployment: citus, instance: worker2, job: postgresql, severity: warning}
             exp_annotations: {values: '<worker2>'}
-  - name: 'PostgresqlExporterBlind: PostgreSQL is down and the exporter says so'
+  - name: 'PostgresqlExporterBlind: ignores a server that the exporter reports as down'
     interval: 1m
     input_series:
       - {series: 'up{job="postgresql", deployment="citus", instance="worker2"}', values: '1x30'}
@@ -62,7 +62,7 @@ tests:
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlExporterBlind, exp_alerts: []}
-  - name: 'PostgresqlConnectionsNearLimit: active and idle together, over the limit and at it'
+  - name: 'PostgresqlConnectionsNearLimit: fires if active and idle connections exceed the threshold'
     interval: 1m
     input_series:
       - {series: 'pg_stat_activity_count{job="postgresql", deployment="citus", instance="worker1", state="active"}', values: '1 41x30'}
@@ -78,7 +78,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, severity: warning}
             exp_annotations: {values: '<worker1><81%>'}
-  - name: 'PostgresqlConnectionsNearLimit: at the limit, and no limit known'
+  - name: 'PostgresqlConnectionsNearLimit: ignores the exact threshold and an unknown limit'
     interval: 1m
     input_series:
       - {series: 'pg_stat_activity_count{job="postgresql", deployment="citus", instance="worker2", state="active"}', values: '40x30'}
@@ -87,7 +87,7 @@ tests:
       - {series: 'pg_stat_activity_count{job="postgresql", deployment="citus", instance="worker1"}', values: '9999x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlConnectionsNearLimit, exp_alerts: []}
-  - name: 'PostgresqlLongTransaction: an hour and a second'
+  - name: 'PostgresqlLongTransaction: fires above one hour'
     interval: 1m
     input_series:
       - series: >-
@@ -104,14 +104,14 @@ tests:
         exp_alerts:
           - exp_labels: {datname: chat, deployment: citus, instance: worker1, severity: warning}
             exp_annotations: {values: '<chat><worker1><1h 0m 1s>'}
-  - name: 'PostgresqlLongTransaction: exactly an hour'
+  - name: 'PostgresqlLongTransaction: does not fire at exactly one hour'
     interval: 1m
     input_series:
       - series: 'pg_stat_activity_max_tx_duration{job="postgresql", deployment="citus", instance="worker2", datname="chat", state="active"}'
         values: '3600x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: PostgresqlLongTransaction, exp_alerts: []}
-  - name: 'PostgresqlSlotKeepsWal: over the limit, and at it'
+  - name: 'PostgresqlSlotKeepsWal: fires only above the threshold'
     interval: 1m
     input_series:
       - series: 'pg_replication_slots_pg_wal_lsn_diff{job="postgresql", deployment="citus", instance="worker1", slot_name="move", database="chat"}'
@@ -125,7 +125,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, instance: worker1, severity: warning, slot_name: move}
             exp_annotations: {values: '<worker1><move><5Gi>'}
-  - name: 'PostgresqlSlotKeepsWal: at the limit, and no slot'
+  - name: 'PostgresqlSlotKeepsWal: ignores the exact threshold and a server without slots'
     interval: 1m
     input_series:
       - series: 'pg_replication_slots_pg_wal_lsn_diff{job="postgresql", deployment="citus", instance="worker2", slot_name="move", database="chat"}'
@@ -133,7 +133,7 @@ tests:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="worker1"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 25m, alertname: PostgresqlSlotKeepsWal, exp_alerts: []}
-  - name: 'CitusShardsMissing: a dropped shard table'
+  - name: 'CitusShardsMissing: fires for a dropped shard table'
     interval: 1m
     input_series:
       - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
@@ -150,7 +150,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
             exp_annotations: {values: '<citus><1>'}
-  - name: 'CitusShardsMissing: a reinstalled machine without exporters'
+  - name: 'CitusShardsMissing: fires for a reinstalled machine without exporters'
     interval: 1m
     input_series:
       - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
@@ -167,7 +167,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
             exp_annotations: {values: '<citus><8>'}
-  - name: 'CitusShardsMissing: all shards exist'
+  - name: 'CitusShardsMissing: does not fire if all shards exist'
     interval: 1m
     input_series:
       - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
@@ -179,7 +179,7 @@ tests:
       - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
-  - name: 'CitusShardsMissing: a shard is being copied'
+  - name: 'CitusShardsMissing: ignores a shard that is being copied'
     interval: 1m
     input_series:
       - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
@@ -191,7 +191,7 @@ tests:
       - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
-  - name: 'CitusShardsMissing: only the exporter is down'
+  - name: 'CitusShardsMissing: ignores an exporter outage'
     interval: 1m
     input_series:
       - {series: 'citus_placement_shards{job="postgresql", deployment="citus", instance="coordinator", node="coordinator"}', values: '1x30'}
@@ -203,7 +203,7 @@ tests:
       - {series: 'up{job="node", instance="coordinator"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: CitusShardsMissing, exp_alerts: []}
-  - name: 'CitusNodeInactive: one of two'
+  - name: 'CitusNodeInactive: fires for the inactive node'
     interval: 1m
     input_series:
       - {series: 'citus_node_active{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '1 0x30'}
@@ -215,14 +215,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusNodeInactive: both are active'
+  - name: 'CitusNodeInactive: does not fire if all nodes are active'
     interval: 1m
     input_series:
       - {series: 'citus_node_active{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}', values: '1x30'}
       - {series: 'citus_node_active{job="postgresql", deployment="citus", instance="coordinator", node="worker2"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: CitusNodeInactive, exp_alerts: []}
-  - name: 'CitusMetadataNotSynced: one of two'
+  - name: 'CitusMetadataNotSynced: fires for the unsynced node'
     interval: 1m
     input_series:
       - series: 'citus_node_metadata_synced{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}'
@@ -235,7 +235,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: warning}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusMetadataNotSynced: synced in time'
+  - name: 'CitusMetadataNotSynced: ignores a node that syncs in time'
     interval: 1m
     input_series:
       - series: 'citus_node_metadata_synced{job="postgresql", deployment="citus", instance="coordinator", node="worker1"}'
@@ -244,7 +244,7 @@ tests:
     alert_rule_test:
       - {eval_time: 12m, alertname: CitusMetadataNotSynced, exp_alerts: []}
       - {eval_time: 20m, alertname: CitusMetadataNotSynced, exp_alerts: []}
-  - name: 'CitusNodeInactive: one of two servers of a machine'
+  - name: 'CitusNodeInactive: fires if one of two servers on a machine is inactive'
     interval: 1m
     input_series:
       - series: 'citus_node_active{job="postgresql", deployment="citus", instance="coordinator", node="worker1", port="5432"}'
@@ -257,7 +257,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: critical}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusMetadataNotSynced: one of two servers of a machine'
+  - name: 'CitusMetadataNotSynced: fires if one of two servers on a machine is unsynced'
     interval: 1m
     input_series:
       - series: 'citus_node_metadata_synced{job="postgresql", deployment="citus", instance="coordinator", node="worker1", port="5432"}'
@@ -270,7 +270,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, node: worker1, severity: warning}
             exp_annotations: {values: '<citus><worker1>'}
-  - name: 'CitusUnseen: servers answer, and none tells of nodes'
+  - name: 'CitusUnseen: fires if servers are up but none reports the nodes'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
@@ -282,7 +282,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, severity: warning}
             exp_annotations: {values: '<citus>'}
-  - name: 'CitusUnseen: the coordinator tells, or nothing is up'
+  - name: 'CitusUnseen: does not fire if the coordinator reports or all servers are down'
     interval: 1m
     input_series:
       - {series: 'pg_up{job="postgresql", deployment="citus", instance="coordinator"}', values: '1x30'}
@@ -290,7 +290,7 @@ tests:
       - {series: 'pg_up{job="postgresql", deployment="other", instance="o1"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: CitusUnseen, exp_alerts: []}
-  - name: 'recorded: all databases of a server together, and an idle one'
+  - name: 'recording rules: sum all databases and handle an idle server'
     interval: 1m
     input_series:
       - {series: 'pg_stat_database_xact_commit{job="postgresql", deployment="citus", instance="a", datname="x"}', values: '0+60x20'}

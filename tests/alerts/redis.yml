@@ -1,11 +1,11 @@
-# Does each alert of redis.yml fire when it should, and not when it should not? `make alerts`.
+# promtool tests for the rules in redis.yml. Run them with `make alerts`.
 rule_files:
   - rules/thresholds.yml
   - ../../roles/monitoring/files/rules/redis.yml
 group_eval_order: [thresholds, redis]
 evaluation_interval: 1m
 tests:
-  - name: 'RedisInstanceDown: nobody answers the exporter'
+  - name: 'RedisInstanceDown: fires if the exporter cannot connect'
     interval: 1m
     input_series:
       - {series: 'redis_up{job="redis", deployment="cache", instance="redis1"}', values: '1 0x30'}
@@ -19,7 +19,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1>'}
-  - name: 'RedisInstanceDown: it answers and refuses a command, or is not asked at all'
+  - name: 'RedisInstanceDown: ignores a denied command and an instance that is not scraped'
     interval: 1m
     input_series:
       - {series: 'redis_up{job="redis", deployment="cache", instance="redis1"}', values: '0x30'}
@@ -29,7 +29,7 @@ tests:
       - {series: 'up{job="redis", deployment="cache", instance="redis2"}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RedisInstanceDown, exp_alerts: []}
-  - name: 'RedisExporterBlind: no exporter, or one without right'
+  - name: 'RedisExporterBlind: fires if the exporter is down or lacks permissions'
     interval: 1m
     input_series:
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '1 0x30'}
@@ -49,7 +49,7 @@ tests:
             exp_annotations: {values: '<redis1><redis>'}
           - exp_labels: {instance: redis1, job: sentinel, severity: warning}
             exp_annotations: {values: '<redis1><sentinel>'}
-  - name: 'RedisExporterBlind: Redis is down and the exporter says so'
+  - name: 'RedisExporterBlind: ignores an instance that the exporter reports as down'
     interval: 1m
     input_series:
       - {series: 'up{job="redis", deployment="cache", instance="redis1"}', values: '1x30'}
@@ -60,7 +60,7 @@ tests:
       - {series: 'redis_exporter_last_scrape_error{job="redis", deployment="cache", instance="redis2", err=""}', values: '0x30'}
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisExporterBlind, exp_alerts: []}
-  - name: 'RedisRestarting: two starts in 30 minutes, and one'
+  - name: 'RedisRestarting: fires for two restarts in 30 minutes, but not for one'
     interval: 1m
     input_series:
       - {series: 'redis_uptime_in_seconds{job="redis", deployment="cache", instance="redis1"}', values: '100+60x10 10+60x5 10+60x30'}
@@ -73,7 +73,7 @@ tests:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><2>'}
       - {eval_time: 50m, alertname: RedisRestarting, exp_alerts: []}
-  - name: 'RedisMemoryNearLimit: over the limit, at it, without one, and a cache that evicts'
+  - name: 'RedisMemoryNearLimit: fires only above the threshold and with noeviction'
     interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="redis1"}', values: '50 91x60'}
@@ -99,7 +99,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><91%>'}
-  - name: 'RedisMemoryNearLimit: at the limit, maxmemory 0, no figure'
+  - name: 'RedisMemoryNearLimit: ignores the exact threshold, maxmemory 0 and a missing metric'
     interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="redis1"}', values: '90x60'}
@@ -116,7 +116,7 @@ tests:
         values: '1x60'
     alert_rule_test:
       - {eval_time: 30m, alertname: RedisMemoryNearLimit, exp_alerts: []}
-  - name: 'RedisCacheFull: a cache that evicts, over and at the limit'
+  - name: 'RedisCacheFull: fires for an evicting cache above the threshold'
     interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="redis1"}', values: '50 91x60'}
@@ -149,7 +149,7 @@ tests:
             exp_annotations: {values: '<cache><redis1><91%>'}
           - exp_labels: {deployment: cache, instance: redis4, job: redis, severity: info}
             exp_annotations: {values: '<cache><redis4><99%>'}
-  - name: 'RedisCacheFull: at the limit, maxmemory 0, noeviction'
+  - name: 'RedisCacheFull: ignores the exact threshold, maxmemory 0 and noeviction'
     interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="redis1"}', values: '90x60'}
@@ -166,7 +166,7 @@ tests:
         values: '1x60'
     alert_rule_test:
       - {eval_time: 50m, alertname: RedisCacheFull, exp_alerts: []}
-  - name: 'RedisEvictions: more than 100 keys a second, and 100'
+  - name: 'RedisEvictions: fires above 100 keys per second'
     interval: 1m
     input_series:
       - {series: 'redis_evicted_keys_total{job="redis", deployment="cache", instance="redis1"}', values: '0+6060x60'}
@@ -178,7 +178,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><101>'}
-  - name: 'RedisEvictions: as many as allowed, none, a restart'
+  - name: 'RedisEvictions: ignores the exact threshold, no evictions and a counter reset'
     interval: 1m
     input_series:
       - {series: 'redis_evicted_keys_total{job="redis", deployment="cache", instance="redis1"}', values: '0+6000x60'}
@@ -186,7 +186,7 @@ tests:
       - {series: 'redis_evicted_keys_total{job="redis", deployment="cache", instance="redis3"}', values: '500000x20 0x40'}
     alert_rule_test:
       - {eval_time: 40m, alertname: RedisEvictions, exp_alerts: []}
-  - name: 'RedisHitRateLow: three of four lookups hit in the whole deployment'
+  - name: 'RedisHitRateLow: fires at a hit rate of 75% across the deployment'
     interval: 1m
     input_series:
       - {series: 'redis_keyspace_hits_total{job="redis", deployment="cache", instance="redis1"}', values: '0+1200x90'}
@@ -202,7 +202,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><75%>'}
-  - name: 'RedisHitRateLow: exactly the limit, too little traffic, no traffic'
+  - name: 'RedisHitRateLow: ignores the exact threshold and low traffic'
     interval: 1m
     input_series:
       - {series: 'redis_keyspace_hits_total{job="redis", deployment="cache", instance="redis1"}', values: '0+2400x90'}
@@ -213,7 +213,7 @@ tests:
       - {series: 'redis_keyspace_misses_total{job="redis", deployment="idle", instance="x1"}', values: '0+0x90'}
     alert_rule_test:
       - {eval_time: 60m, alertname: RedisHitRateLow, exp_alerts: []}
-  - name: 'RedisRejectedConnections: clients are turned away'
+  - name: 'RedisRejectedConnections: fires if connections are rejected'
     interval: 1m
     input_series:
       - {series: 'redis_rejected_connections_total{job="redis", deployment="cache", instance="redis1"}', values: '7x10 9x20'}
@@ -226,14 +226,14 @@ tests:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
             exp_annotations: {values: '<cache><redis1><2>'}
       - {eval_time: 17m, alertname: RedisRejectedConnections, exp_alerts: []}
-  - name: 'RedisRejectedConnections: it happened before, or the server was restarted'
+  - name: 'RedisRejectedConnections: ignores earlier rejections and a counter reset'
     interval: 1m
     input_series:
       - {series: 'redis_rejected_connections_total{job="redis", deployment="cache", instance="redis1"}', values: '7x30'}
       - {series: 'redis_rejected_connections_total{job="redis", deployment="cache", instance="redis2"}', values: '7x10 0x20'}
     alert_rule_test:
       - {eval_time: 12m, alertname: RedisRejectedConnections, exp_alerts: []}
-  - name: 'RedisConnectionsNearLimit: limit of the inventory, limit of the server'
+  - name: 'RedisConnectionsNearLimit: uses the limit from the server or the inventory'
     interval: 1m
     input_series:
       - {series: 'redis_connected_clients{job="redis", deployment="cache", instance="redis1"}', values: '10 81x20'}
@@ -250,7 +250,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, severity: warning}
             exp_annotations: {values: '<cache><redis1><81%>'}
-  - name: 'RedisConnectionsNearLimit: at the limit, and no limit known'
+  - name: 'RedisConnectionsNearLimit: ignores the exact threshold and an unknown limit'
     interval: 1m
     input_series:
       - {series: 'redis_connected_clients{job="redis", deployment="cache", instance="redis1"}', values: '80x20'}
@@ -258,7 +258,7 @@ tests:
       - {series: 'redis_connected_clients{job="redis", deployment="cache", instance="redis2"}', values: '9999x20'}
     alert_rule_test:
       - {eval_time: 15m, alertname: RedisConnectionsNearLimit, exp_alerts: []}
-  - name: 'RedisLatencyHigh: two milliseconds, and a half'
+  - name: 'RedisLatencyHigh: fires at 2 ms but not at 0.5 ms'
     interval: 1m
     input_series:
       - series: 'redis_commands_duration_seconds_total{job="redis", deployment="cache", instance="redis1", cmd="get"}'
@@ -274,7 +274,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, severity: warning}
             exp_annotations: {values: '<cache><redis1><2ms>'}
-  - name: 'RedisLatencyHigh: at the limit, just below it, and no command at all'
+  - name: 'RedisLatencyHigh: ignores latency up to the threshold and an idle server'
     interval: 1m
     input_series:
       - series: 'redis_commands_duration_seconds_total{job="redis", deployment="cache", instance="redis1", cmd="get"}'
@@ -286,7 +286,7 @@ tests:
       - {series: 'redis_commands_total{job="redis", deployment="cache", instance="redis2", cmd="get"}', values: '9x60'}
     alert_rule_test:
       - {eval_time: 30m, alertname: RedisLatencyHigh, exp_alerts: []}
-  - name: 'RedisSlowCommands: seven a minute, and six'
+  - name: 'RedisSlowCommands: fires at seven per minute but not at six'
     interval: 1m
     input_series:
       - {series: 'redis_slowlog_last_id{job="redis", deployment="cache", instance="redis1"}', values: '0+7x60'}
@@ -298,14 +298,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><70>'}
-  - name: 'RedisSlowCommands: as many as allowed, and a restart'
+  - name: 'RedisSlowCommands: ignores the exact threshold and a restart'
     interval: 1m
     input_series:
       - {series: 'redis_slowlog_last_id{job="redis", deployment="cache", instance="redis1"}', values: '0+6x60'}
       - {series: 'redis_slowlog_last_id{job="redis", deployment="cache", instance="redis2"}', values: '900x20 0x40'}
     alert_rule_test:
       - {eval_time: 25m, alertname: RedisSlowCommands, exp_alerts: []}
-  - name: 'RedisSnapshotFailed: the last one failed'
+  - name: 'RedisSnapshotFailed: fires if the last snapshot failed'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_bgsave_status{job="redis", deployment="cache", instance="redis1"}', values: '1 0x20'}
@@ -317,14 +317,14 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: critical}
             exp_annotations: {values: '<cache><redis1>'}
-  - name: 'RedisSnapshotFailed: the next one succeeded in time'
+  - name: 'RedisSnapshotFailed: ignores a successful retry'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_bgsave_status{job="redis", deployment="cache", instance="redis1"}', values: '1 0x4 1x20'}
     alert_rule_test:
       - {eval_time: 6m, alertname: RedisSnapshotFailed, exp_alerts: []}
       - {eval_time: 12m, alertname: RedisSnapshotFailed, exp_alerts: []}
-  - name: 'RedisSnapshotOld: a day without one, although keys have changed'
+  - name: 'RedisSnapshotOld: fires after a day with unsaved changes'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_save_timestamp_seconds{job="redis", deployment="cache", instance="redis1"}', values: '-86400x60'}
@@ -346,7 +346,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis1><1d 0h 16m 0s>'}
-  - name: 'RedisSnapshotOld: nothing to save, no save points, exactly a day'
+  - name: 'RedisSnapshotOld: ignores no changes, disabled snapshots and exactly one day'
     interval: 1m
     input_series:
       - {series: 'redis_rdb_last_save_timestamp_seconds{job="redis", deployment="cache", instance="redis1"}', values: '-90000x60'}
@@ -360,7 +360,7 @@ tests:
       - {series: 'cistern:redis_snapshots{deployment="cache", instance="redis3"}', values: '1x60'}
     alert_rule_test:
       - {eval_time: 30m, alertname: RedisSnapshotOld, exp_alerts: []}
-  - name: 'RedisAofFailing: a write, a rewrite'
+  - name: 'RedisAofFailing: fires for a failed write but not for a failed rewrite'
     interval: 1m
     input_series:
       - {series: 'redis_aof_enabled{job="redis", deployment="cache", instance="redis1"}', values: '1x20'}
@@ -385,7 +385,7 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, instance: redis2, job: redis, severity: warning}
             exp_annotations: {values: '<cache><redis2>'}
-  - name: 'RedisAofFailing: all is well, or there is no such file'
+  - name: 'RedisAofFailing: ignores a healthy or disabled AOF'
     interval: 1m
     input_series:
       - {series: 'redis_aof_enabled{job="redis", deployment="cache", instance="redis1"}', values: '1x20'}
@@ -396,7 +396,7 @@ tests:
       - {series: 'redis_aof_last_bgrewrite_status{job="redis", deployment="cache", instance="redis2"}', values: '0x20'}
     alert_rule_test:
       - {eval_time: 15m, alertname: RedisAofFailing, exp_alerts: []}
-  - name: 'RedisOutOfMemory: only a full primary that cannot evict'
+  - name: 'RedisOutOfMemory: fires only for a full primary that cannot evict'
     interval: 1m
     input_series:
       - {series: 'redis_memory_used_bytes{job="redis", deployment="cache", instance="full"}', values: '50 99x9'}
@@ -458,7 +458,7 @@ tests:
             exp_annotations: {values: '<cache><rdb>'}
           - exp_labels: {deployment: cache, instance: aof, job: redis, severity: warning}
             exp_annotations: {values: '<cache><aof>'}
-  - name: 'RedisHoles: some are there, one was closed, and there are none'
+  - name: 'RedisHoles: counts only unfixed vulnerabilities'
     interval: 1m
     input_series:
       - {series: 'cistern_redis_hole{job="node", instance="a", id="CVE-1", needs="nobody"}', values: '0 1x30'}
@@ -477,7 +477,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations: {values: '<a><1>'}
-  - name: 'recorded: what a walk asks for is no lookup that hits'
+  - name: 'recording rules: the commands of the key scan do not count as hits'
     interval: 1m
     input_series:
       - {series: 'redis_keyspace_hits_total{job="redis", deployment="cache", instance="a"}', values: '0+660x20'}
@@ -494,7 +494,7 @@ tests:
         expr: 'deployment:redis_lookups:rate5m'
         exp_samples:
           - {labels: 'deployment:redis_lookups:rate5m{deployment="cache"}', value: 4}
-  - name: 'recorded: rates, shares and times of instances and of their deployment'
+  - name: 'recording rules: rates, ratios and latencies by instance and deployment'
     interval: 1m
     input_series:
       - {series: 'redis_keyspace_hits_total{job="redis", deployment="cache", instance="a"}', values: '0+60x20'}

@@ -1,9 +1,9 @@
-# The alert of missing thresholds, in a file of its own: the other tests have them all. `make alerts`.
+# Tests for MonitoringThresholdsMissing. They are separate because the other suites load all thresholds.
 rule_files:
   - ../../roles/monitoring/files/rules/monitoring.yml
 evaluation_interval: 1m
 tests:
-  - name: 'MonitoringThresholdsMissing: one of them'
+  - name: 'MonitoringThresholdsMissing: fires if one threshold is missing'
     interval: 1m
     input_series:
       - {series: 'cistern:threshold:memory_share', values: '1x2 stale'}
@@ -39,7 +39,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations: {values: '<25>'}
-  - name: 'MonitoringThresholdsMissing: all of them'
+  - name: 'MonitoringThresholdsMissing: fires if all thresholds are missing'
     interval: 1m
     alert_rule_test:
       - {eval_time: 4m, alertname: MonitoringThresholdsMissing, exp_alerts: []}
@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations: {values: '<0>'}
-  - name: 'MonitoringThresholdsMissing: none'
+  - name: 'MonitoringThresholdsMissing: does not fire if all thresholds exist'
     interval: 1m
     input_series:
       - {series: 'cistern:threshold:memory_share', values: '1x30'}

@@ -1,4 +1,4 @@
-"""The dashboards that the role monitoring ships, as code."""
+"""Generate the Grafana dashboards of the monitoring role."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""PostgreSQL and the nodes of Citus."""
+"""Dashboard for PostgreSQL and Citus nodes."""
 
 from generator.dashboards.panels import (
     bad_from,
@@ -21,9 +21,9 @@ def citus():
     return dashboard(
         "cistern-citus",
         "Cistern: Citus",
-        "Nodes of Citus, their connections, transactions, shards, slots and sizes.",
+        "Citus nodes: connections, transactions, shards, replication slots and sizes.",
         [
-            row("Now"),
+            row("Current status"),
             stat("Servers down", f"count(pg_up{{{AT}}} == 0) or vector(0)", steps=bad_from(1)),
             stat("Inactive nodes", 'count(citus_node_active{job="postgresql"} == 0) or vector(0)', steps=bad_from(1)),
             stat(
@@ -36,7 +36,7 @@ def citus():
             stat("Size", f"sum(pg_database_size_bytes{{{AT}}})", "bytes"),
             stat("Transactions", f"sum(instance:postgresql_transactions:rate5m{{{OF}}})", "ops"),
             stat(
-                "Pages found in memory",
+                "Buffer cache hit ratio",
                 f"min(instance:postgresql_cache_hit:ratio5m{{{OF}}})",
                 "percentunit",
                 good_above(0.9, 0.98),
@@ -44,15 +44,15 @@ def citus():
             ),
             row("Nodes"),
             timeline(
-                "Active in the metadata",
+                "Active in pg_dist_node",
                 'min by (node) (citus_node_active{job="postgresql"})',
                 "{{node}}",
                 {0: ("inactive", "red"), 1: ("active", "green")},
             ),
-            timeline("Answers", f"pg_up{{{AT}}}", "{{instance}}", {0: ("no", "red"), 1: ("yes", "green")}),
+            timeline("Up", f"pg_up{{{AT}}}", "{{instance}}", {0: ("no", "red"), 1: ("yes", "green")}),
             bars("Shards", 'max by (node) (citus_placement_shards{job="postgresql"})', "{{node}}"),
             bars(
-                "Size of a database",
+                "Database size",
                 f"max by (instance, datname) (pg_database_size_bytes{{{AT}}})",
                 "{{instance}} {{datname}}",
                 "bytes",
@@ -60,7 +60,7 @@ def citus():
             graph("Transactions", (f"instance:postgresql_transactions:rate5m{{{OF}}}", "{{instance}}"), unit="ops"),
             row("Connections and transactions"),
             graph(
-                "Connections, share of max_connections",
+                "Connections (% of max_connections)",
                 (f"instance:postgresql_connections_share:ratio{{{OF}}}", "{{instance}}"),
                 unit="percentunit",
                 threshold="connections_share",
@@ -105,13 +105,13 @@ def citus():
             ),
             row("Disk"),
             graph(
-                "Pages found in memory",
+                "Buffer cache hit ratio",
                 (f"instance:postgresql_cache_hit:ratio5m{{{OF}}}", "{{instance}}"),
                 unit="percentunit",
                 most=1,
             ),
             graph(
-                "WAL that a slot keeps",
+                "WAL retained by slots",
                 (
                     f"max by (instance, slot_name) (pg_replication_slots_pg_wal_lsn_diff{{{AT}}})",
                     "{{instance}} {{slot_name}}",

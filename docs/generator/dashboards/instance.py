@@ -1,4 +1,4 @@
-"""Instances of Redis, each by itself."""
+"""Dashboard for individual Redis instances."""
 
 from generator.dashboards.panels import (
     bad_above,
@@ -20,14 +20,12 @@ AT = f'job="redis", {OF}'
 def instance():
     return dashboard(
         "cistern-instance",
-        "Cistern: instances of Redis",
-        "Commands, memory, clients, disk and replication of single instances.",
+        "Cistern: Redis instances",
+        "Commands, memory, clients, persistence and replication of individual instances.",
         [
-            row("Now"),
-            stat(
-                "Answers", f"min(redis_up{{{AT}}})", steps=good_from(1), words={0: ("no", "red"), 1: ("yes", "green")}
-            ),
-            stat("Up since", f"min(redis_uptime_in_seconds{{{AT}}})", "s", bad_above(1e12, 1e13), decimals=0),
+            row("Current status"),
+            stat("Up", f"min(redis_up{{{AT}}})", steps=good_from(1), words={0: ("no", "red"), 1: ("yes", "green")}),
+            stat("Uptime", f"min(redis_uptime_in_seconds{{{AT}}})", "s", bad_above(1e12, 1e13), decimals=0),
             stat(
                 "Hit rate",
                 f"min(instance:redis_hit_rate:ratio5m{{{OF}}})",
@@ -36,15 +34,15 @@ def instance():
                 decimals=1,
             ),
             stat("Memory", f"max(redis_memory_used_bytes{{{AT}}})", "bytes"),
-            stat("Memory share", f"max(instance:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1),
+            stat("Memory usage", f"max(instance:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1),
             stat("Clients", f"sum(redis_connected_clients{{{AT}}})"),
             stat("Keys", f"max(sum by (instance) (redis_db_keys{{{AT}}}))"),
             stat(
-                "Refused",
+                "Rejected connections",
                 f"sum(increase(redis_rejected_connections_total{{{AT}}}[1h]))",
                 steps=bad_from(1),
                 decimals=0,
-                about="Connections in the last hour, since maxclients was reached.",
+                about="Connections rejected in the last hour because maxclients was reached.",
             ),
             row("Commands"),
             graph("Commands", (f"instance:redis_commands:rate5m{{{OF}}}", "{{instance}}"), unit="ops"),
@@ -55,21 +53,21 @@ def instance():
                 stack=True,
             ),
             graph(
-                "Time of a command",
+                "Command latency",
                 (f"instance:redis_latency:seconds5m{{{OF}}}", "{{instance}}"),
                 unit="s",
                 threshold="latency_seconds",
-                about="The mean in the server, without network and queue.",
+                about="Mean execution time in the server, excluding network and queueing time.",
             ),
             graph(
-                "Time taken by command",
+                "Server time by command",
                 (
                     f"topk(10, sum by (cmd) (rate(redis_commands_duration_seconds_total{{{AT}}}[$__rate_interval])))",
                     "{{cmd}}",
                 ),
                 unit="percentunit",
                 stack=True,
-                about="Which share of a second the server works on it. All together at 100%, it is at its limit.",
+                about="Percentage of time spent on each command. At a total of 100%, the server is saturated.",
             ),
             graph(
                 "Lookups",
@@ -81,31 +79,31 @@ def instance():
                 "Slow commands",
                 (f"clamp_min(delta(redis_slowlog_last_id{{{AT}}}[10m]), 0)", "{{instance}}"),
                 threshold="slow_commands",
-                about="New entries of the slow log in 10 minutes.",
+                about="New slow log entries in 10 minutes.",
             ),
             row("Memory and keys"),
             graph(
                 "Memory",
                 (f"redis_memory_used_bytes{{{AT}}}", "{{instance}} used"),
-                (f"redis_memory_used_rss_bytes{{{AT}}}", "{{instance}} of the machine"),
+                (f"redis_memory_used_rss_bytes{{{AT}}}", "{{instance}} RSS"),
                 (f"redis_memory_max_bytes{{{AT}}} > 0", "{{instance}} maxmemory"),
                 unit="bytes",
             ),
             graph(
-                "Keys that go",
+                "Expired and evicted keys",
                 (f"rate(redis_expired_keys_total{{{AT}}}[$__rate_interval])", "{{instance}} expired"),
                 (f"instance:redis_evictions:rate5m{{{OF}}}", "{{instance}} evicted"),
                 unit="ops",
-                about="Expired: their time to live has ended. Evicted: the memory was full.",
+                about="Keys expire when their TTL ends, and are evicted when maxmemory is reached.",
             ),
             graph(
                 "Keys",
                 (f"sum by (instance) (redis_db_keys{{{AT}}})", "{{instance}}"),
-                (f"sum by (instance) (redis_db_keys_expiring{{{AT}}})", "{{instance}} with a time to live"),
+                (f"sum by (instance) (redis_db_keys_expiring{{{AT}}})", "{{instance}} with a TTL"),
             ),
             row("Clients and network"),
             graph(
-                "Connections, share of maxclients",
+                "Connections (% of maxclients)",
                 (f"instance:redis_connections_share:ratio{{{OF}}}", "{{instance}}"),
                 unit="percentunit",
                 threshold="connections_share",
@@ -130,34 +128,34 @@ def instance():
                 width=8,
             ),
             graph(
-                "Replicas are behind",
+                "Replication lag",
                 (f"replica:redis_lag:bytes{{{OF}}}", "{{slave_ip}}:{{slave_port}}"),
                 unit="bytes",
                 threshold="replica_lag_bytes",
-                about="Told by their primary: choose it, or all instances.",
+                about="Reported by the primary. Select the primary or all instances.",
             ),
             graph(
-                "Since the last snapshot",
+                "Snapshot age",
                 (f"time() - redis_rdb_last_save_timestamp_seconds{{{AT}}}", "{{instance}}"),
                 unit="s",
                 threshold="snapshot_age_seconds",
             ),
-            graph("Changes not in a snapshot", (f"redis_rdb_changes_since_last_save{{{AT}}}", "{{instance}}")),
+            graph("Unsaved changes", (f"redis_rdb_changes_since_last_save{{{AT}}}", "{{instance}}")),
             graph(
-                "Processor",
+                "CPU",
                 (
                     f"rate(redis_cpu_sys_seconds_total{{{AT}}}[$__rate_interval])"
                     f" + rate(redis_cpu_user_seconds_total{{{AT}}}[$__rate_interval])",
                     "{{instance}}",
                 ),
                 unit="percentunit",
-                about="Of one core. Commands run on one.",
+                about="Percentage of one core. Redis runs commands on a single core.",
             ),
             graph(
                 "Last fork",
                 (f"redis_latest_fork_seconds{{{AT}}}", "{{instance}}"),
                 unit="s",
-                about="For how long a snapshot or a rewrite stopped the server.",
+                about="How long the last fork for a snapshot or AOF rewrite blocked the server.",
             ),
         ],
         [

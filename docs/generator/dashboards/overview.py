@@ -1,4 +1,4 @@
-"""All deployments at one glance: is anything wrong, and where."""
+"""Dashboard with the health of all deployments."""
 
 from generator.dashboards.panels import (
     bad_above,
@@ -20,9 +20,9 @@ def overview():
     return dashboard(
         "cistern-overview",
         "Cistern: overview",
-        "All deployments: what fires, hit rate, memory, latency, replication, machines.",
+        "All deployments: alerts, hit rate, memory, latency, replication and machines.",
         [
-            row("Now"),
+            row("Current status"),
             stat(
                 "Alerts",
                 'sum(ALERTS{alertstate="firing", severity=~"critical|warning"}) or vector(0)',
@@ -43,7 +43,7 @@ def overview():
                 decimals=1,
             ),
             stat(
-                "Highest memory share", f"max(deployment:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1
+                "Highest memory usage", f"max(deployment:redis_memory_share:ratio{{{OF}}})", "percentunit", decimals=1
             ),
             stat("Commands", f"sum(deployment:redis_commands:rate5m{{{OF}}})", "ops"),
             stat(
@@ -52,10 +52,10 @@ def overview():
                 " and on (deployment, instance) instance:redis_primary:bool == 1)",
             ),
             table(
-                "Firing",
+                "Firing alerts",
                 [("fires", 'ALERTS{alertstate="firing", severity!="none"}', "short")],
                 "severity",
-                about="Each alert has a page in docs/alerts/. Nothing here is good news.",
+                about="Each alert has a runbook in docs/alerts/.",
                 hidden=("alertstate", "Value"),
             ),
             row("Deployments"),
@@ -65,28 +65,28 @@ def overview():
                 unit="percentunit",
                 most=1,
                 threshold="hit_rate",
-                about="Lookups that find their key, of all instances of the deployment.",
+                about="Percentage of lookups that are hits, across all instances of the deployment.",
             ),
             graph(
-                "Memory, share of maxmemory",
+                "Memory (% of maxmemory)",
                 (f"deployment:redis_memory_share:ratio{{{OF}}}", "{{deployment}}"),
                 unit="percentunit",
                 threshold="memory_share",
-                about="The fullest instance. A deployment without maxmemory has no share.",
+                about="The fullest instance. Deployments without maxmemory are not shown.",
             ),
             graph(
-                "Time of a command",
+                "Command latency",
                 (f"deployment:redis_latency:seconds5m{{{OF}}}", "{{deployment}}"),
                 unit="s",
                 threshold="latency_seconds",
-                about="The mean in the server, without network and queue.",
+                about="Mean execution time in the server, excluding network and queueing time.",
             ),
             graph("Commands", (f"deployment:redis_commands:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
             graph("Evictions", (f"deployment:redis_evictions:rate5m{{{OF}}}", "{{deployment}}"), unit="ops"),
             graph("Connections", (f"deployment:redis_connections:sum{{{OF}}}", "{{deployment}}")),
             row("Replication and Sentinels"),
             timeline(
-                "Who is primary",
+                "Replication roles",
                 f"instance:redis_primary:bool{{{OF}}}",
                 "{{deployment}} {{instance}}",
                 {0: ("replica", "semi-dark-blue"), 1: ("primary", "semi-dark-green")},
@@ -94,15 +94,15 @@ def overview():
             graph(
                 "Replicas",
                 (f"deployment:redis_replicas:count{{{OF}}}", "{{deployment}}"),
-                (f"cistern:redis_replicas{{{OF}}}", "{{deployment}}, in the inventory"),
+                (f"cistern:redis_replicas{{{OF}}}", "{{deployment}} expected"),
                 width=6,
             ),
             graph(
                 "Sentinels",
                 (f"deployment:redis_sentinels:min{{{OF}}}", "{{deployment}}"),
-                (f"cistern:redis_sentinels{{{OF}}}", "{{deployment}}, in the inventory"),
+                (f"cistern:redis_sentinels{{{OF}}}", "{{deployment}} expected"),
                 width=6,
-                about="How many the loneliest Sentinel reaches, itself among them.",
+                about="The lowest number of Sentinels that any Sentinel can reach, including itself.",
             ),
             row("Redis Cluster"),
             graph(
@@ -110,32 +110,26 @@ def overview():
                 (f"deployment:redis_slots_served:min{{{OF}}}", "{{deployment}}"),
                 width=8,
                 most=16384,
-                about="Of 16384. Keys of the others are not there for clients.",
+                about="Out of 16384. Keys in unserved slots are unavailable.",
             ),
             timeline(
-                "Nodes serve",
+                "Cluster state",
                 f'redis_cluster_state{{job="redis", {OF}}}',
                 "{{deployment}} {{instance}}",
-                {0: ("refuses clients", "red"), 1: ("serves", "green")},
+                {0: ("fail", "red"), 1: ("ok", "green")},
                 width=8,
             ),
             graph(
                 "Nodes",
                 (f"deployment:redis_nodes_known:max{{{OF}}}", "{{deployment}}"),
-                (f"cistern:redis_nodes{{{OF}}}", "{{deployment}}, in the inventory"),
+                (f"cistern:redis_nodes{{{OF}}}", "{{deployment}} expected"),
                 width=8,
-                about="More than the inventory has: a stranger has joined.",
+                about="A count above the expected value means that an unknown node has joined.",
             ),
             row("Machines"),
+            graph("CPU usage", ("instance:node_cpu_busy:ratio5m", "{{instance}}"), unit="percentunit", most=1, width=6),
             graph(
-                "Processors, busy",
-                ("instance:node_cpu_busy:ratio5m", "{{instance}}"),
-                unit="percentunit",
-                most=1,
-                width=6,
-            ),
-            graph(
-                "Memory, available",
+                "Available memory",
                 ("instance:node_memory_available:ratio", "{{instance}}"),
                 unit="percentunit",
                 most=1,
@@ -143,7 +137,7 @@ def overview():
                 threshold="memory_available_share",
             ),
             graph(
-                "Disk, free",
+                "Free disk space",
                 ("device:node_disk_free:ratio", "{{instance}} {{device}}"),
                 unit="percentunit",
                 most=1,
@@ -151,7 +145,7 @@ def overview():
                 threshold="disk_free_share",
             ),
             graph(
-                "Clock, off by",
+                "Clock offset",
                 ('abs(node_timex_offset_seconds{job="node"})', "{{instance}}"),
                 unit="s",
                 width=6,
@@ -164,7 +158,7 @@ def overview():
                 "{{job}} {{instance}}",
                 {0: ("down", "red"), 1: ("up", "green")},
             ),
-            graph("Time of a scrape", ("max by (job) (scrape_duration_seconds)", "{{job}}"), unit="s", width=6),
+            graph("Scrape duration", ("max by (job) (scrape_duration_seconds)", "{{job}}"), unit="s", width=6),
             stat("Alertmanagers", "min(prometheus_notifications_alertmanagers_discovered)", steps=good_above(0.5, 1)),
             stat("Series", "sum(prometheus_tsdb_head_series)", steps=bad_above(1000000, 3000000)),
         ],

@@ -1,5 +1,4 @@
-"""What a dashboard is made of: panels that lay themselves out, rows, variables. Of Grafana's format only what differs
-from its defaults is written."""
+"""Builders for Grafana panels, rows and variables, with automatic layout. Grafana's defaults are omitted."""
 
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
 WIDTH = 24
@@ -52,7 +51,7 @@ def _panel(kind, title, about, targets, width, height, defaults, options, overri
 
 
 def stat(title, expr, unit="short", steps=PLAIN, about="", width=3, legend="", words=None, decimals=None):
-    """One figure, as it is now. `words` says values in words: {0: ("down", "red")}."""
+    """Return a single-value panel. `words` maps values to labels and colours: {0: ("down", "red")}."""
     defaults = {"unit": unit, "thresholds": steps, "color": {"mode": "thresholds"}, "mappings": _mappings(words)}
     if decimals is not None:
         defaults["decimals"] = decimals
@@ -74,7 +73,7 @@ def _mappings(words):
 
 
 def graph(title, *pairs, unit="short", threshold=None, about="", width=8, stack=False, least=0, most=None):
-    """Lines over time. `threshold` names one of monitoring_thresholds, drawn as a dashed line."""
+    """Return a time series panel for (expr, legend) pairs. `threshold` names a threshold to draw as a dashed line."""
     custom = {
         "drawStyle": "line",
         "lineWidth": 1,
@@ -109,7 +108,7 @@ def graph(title, *pairs, unit="short", threshold=None, about="", width=8, stack=
 
 
 def timeline(title, expr, legend, words, about="", width=12):
-    """States over time, in words."""
+    """Return a state timeline panel. `words` maps values to labels and colours."""
     defaults = {
         "mappings": _mappings(words),
         "color": {"mode": "thresholds"},
@@ -121,7 +120,7 @@ def timeline(title, expr, legend, words, about="", width=12):
 
 
 def bars(title, expr, legend, unit="short", steps=PLAIN, about="", width=8):
-    """One bar a series, the longest first."""
+    """Return a bar gauge panel with one bar per series, largest first."""
     defaults = {"unit": unit, "min": 0, "thresholds": steps, "color": {"mode": "thresholds"}}
     options = {
         "orientation": "horizontal",
@@ -135,7 +134,7 @@ def bars(title, expr, legend, unit="short", steps=PLAIN, about="", width=8):
 
 
 def table(title, columns, key, about="", width=24, hidden=()):
-    """A row for each value of the label `key`; columns are (title, expr, unit)."""
+    """Return a table panel with a row for each value of the label `key`. Columns are (title, expr, unit)."""
     targets = _queries([(expr, "") for _title, expr, _unit in columns], instant=True, format="table", range=False)
     names = {f"Value #{target['refId']}": column[0] for target, column in zip(targets, columns)}
     if len(columns) == 1:
@@ -168,7 +167,7 @@ def row(title):
 
 
 def choice(name, query, several=True):
-    """A variable of the dashboard: which values of a label to show."""
+    """Return a dashboard variable that filters by the values of a label."""
     return {
         "name": name,
         "type": "query",
@@ -199,16 +198,16 @@ def dashboard(uid, title, about, panels, choices=()):
         "timezone": "browser",
         "time": {"from": "now-3h", "to": "now"},
         "templating": {"list": [source, *choices]},
-        "annotations": {"list": [_failovers()]},
+        "annotations": {"list": [_build_failover_annotation()]},
         "links": [
             {"title": "Cistern", "type": "dashboards", "tags": ["cistern"], "asDropdown": True, "keepTime": True}
         ],
-        "panels": list(_laid_out(panels)),
+        "panels": list(_lay_out(panels)),
     }
 
 
-def _failovers():
-    """A mark where the primary of a deployment changed."""
+def _build_failover_annotation():
+    """Return the annotation query that marks failovers."""
     expr = 'ALERTS{alertname="RedisFailover", alertstate="firing"}'
     return {
         "name": "Failovers",
@@ -221,8 +220,8 @@ def _failovers():
     }
 
 
-def _laid_out(panels):
-    """From the left to the right, a new line where one is full or a row begins."""
+def _lay_out(panels):
+    """Yield the panels with IDs and positions, left to right, wrapping when a line is full."""
     left = top = height = 0
     for number, panel in enumerate(panels, 1):
         size = panel["gridPos"]

@@ -33,8 +33,8 @@ class Pattern:
         for one, other in zip(self.parts, self.parts[1:]):
             if "text" not in (one[0], other[0]):
                 raise ValueError(
-                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has no separator between {_format_part(one)} and {_format_part(other)}; "
-                    "add a colon between them"
+                    f"[CACHE_PATTERN_SEPARATOR_MISSING] has no separator between {_format_part(one)} "
+                    f"and {_format_part(other)}; add a colon between them"
                 )
 
     def regex(self):

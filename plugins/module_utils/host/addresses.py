@@ -33,7 +33,9 @@ def _can_listen(address):
 
 def own():
     """Return the machine's non-loopback addresses, starting with the source addresses of the default routes."""
-    found = [address for family, destination in PROBE_DESTINATIONS for address in _find_source_address(family, destination)]
+    found = [
+        address for family, destination in PROBE_DESTINATIONS for address in _find_source_address(family, destination)
+    ]
     if os.path.exists(TRIE):
         with open(TRIE, encoding="ascii") as file:
             found += re.findall(r"\|-- (\S+)\n\s+/32 host LOCAL", file.read())

@@ -197,7 +197,10 @@ def _verify_and_decode(certificate, key, authority):
     for context in (server, client):
         context.load_cert_chain(certificate, key)
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
-    accepting, connecting = server.wrap_bio(to_server, to_client, server_side=True), client.wrap_bio(to_client, to_server)
+    accepting, connecting = (
+        server.wrap_bio(to_server, to_client, server_side=True),
+        client.wrap_bio(to_client, to_server),
+    )
     for end in (connecting, accepting) * 2:
         with contextlib.suppress(ssl.SSLWantReadError):
             end.do_handshake()

@@ -90,7 +90,7 @@ def offered(names):
     These are the installed version, the apt candidate, and whether a security suite has a newer version.
     """
     installed, found = packages.installed(names), {}
-    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
+    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _policy(names), re.MULTILINE))
     for name in names:
         text = known.get(name, "")
         # Versions are listed newest first, and *** marks the installed one.
@@ -107,7 +107,7 @@ def _query_candidates(names):
     """Return {offered, unseen}, as described in `observe`."""
     if not names:
         return {"offered": "", "unseen": ""}
-    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))
+    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _policy(names), re.MULTILINE))
     unlisted = [name for name in names if name not in found]
     reason = ""
     if unlisted:
@@ -117,7 +117,7 @@ def _query_candidates(names):
     return {"offered": found.get(names[0], ""), "unseen": reason}
 
 
-def _run_apt_policy(names):
+def _policy(names):
     command = ["apt-cache", "policy", *names]
     environment = {**os.environ, "LC_ALL": "C"}
     return subprocess.run(command, capture_output=True, text=True, check=False, env=environment).stdout

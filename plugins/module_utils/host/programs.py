@@ -30,17 +30,17 @@ class Programs:
         if not os.path.isdir(self.state):
             raise Refused(f"[BACKUP_NOT_INSTALLED] {self.state} does not exist; run playbooks/{self._playbook} first")
         while True:
-            is_own_result, result = self._once(verb, request)
+            is_own_result, result = self._run_once(verb, request)
             if is_own_result:
                 return result
 
-    def _once(self, verb, request):
+    def _run_once(self, verb, request):
         """Return (whether the result is for this request, result). The unit may still be serving a killed module."""
         self._remove(f"{verb}.json")  # The previous result.
         request_id = uuid.uuid4().hex
         self.lay("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
         unit, failure = f"{self._unit}@{verb}.service", ""
-        self._wait_ended(unit)
+        self._wait_until_stopped(unit)
         try:
             systemd.do("start", unit, seconds=None)
         except RuntimeError as error:
@@ -48,7 +48,7 @@ class Programs:
         finally:
             # The request may contain secrets, and remains if the job did not start.
             self._remove("request.json")
-        result = self._result(verb)
+        result = self._read_result(verb)
         result_id = result.get("asked", request_id) if result and request else request_id
         # A job that failed before it read the request reports no request ID.
         if result_id != request_id and (result_id or result["ok"]):
@@ -59,13 +59,13 @@ class Programs:
             raise Refused(failure or f"[BACKUP_JOB_NO_RESULT] {unit} produced no result; see journalctl -u {unit}")
         return True, result
 
-    def _wait_ended(self, unit):
+    def _wait_until_stopped(self, unit):
         """Wait while the unit is stopping, because it cannot be started until then."""
         deadline = time.monotonic() + ENDS_SECONDS
         while systemd.observe(unit)["active"] == "deactivating" and time.monotonic() < deadline:
             time.sleep(0.2)
 
-    def _result(self, verb):
+    def _read_result(self, verb):
         path = os.path.join(self.state, f"{verb}.json")
         if not os.path.exists(path):
             return None
@@ -78,17 +78,17 @@ class Programs:
 
     def lay(self, name, content):
         """Write bytes to a file in the state directory that only the job's user can read."""
-        with self._written(name) as file:
+        with self._open_for_job(name) as file:
             file.write(content)
 
     def copy(self, path, name):
         """Copy a file into the state directory. Raises Refused if there is not enough space."""
         if shutil.disk_usage(self.state).free < os.path.getsize(path) + SPARE:
             raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
-        with open(path, "rb") as source, self._written(name) as file:
+        with open(path, "rb") as source, self._open_for_job(name) as file:
             shutil.copyfileobj(source, file)
 
-    def _written(self, name):
+    def _open_for_job(self, name):
         path, owner = os.path.join(self.state, name), os.stat(self.state)
         if not os.path.isdir(os.path.dirname(path)):
             os.makedirs(os.path.dirname(path), mode=0o700)

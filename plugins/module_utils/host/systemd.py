@@ -99,11 +99,11 @@ def _parse_state(properties, boot) -> UnitState:
         "reload": properties.get("NeedDaemonReload") == "yes",
         "pid": pid,
         "started": boot + started / 1e6 if started else 0,
-        "replaced": _find_replaced_binary(pid),
+        "replaced": _replaced(pid),
     }
 
 
-def _find_replaced_binary(pid):
+def _replaced(pid):
     try:
         if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
             return "its program"

@@ -36,7 +36,9 @@ def observe(want: Want) -> Have:
             for name, state in systemd.units_of_any_kind(names).items()
         },
         "swept": swept,
-        "aside": {} if is_ours else {path: _choose_backup_path(path) for path, file in found.items() if _is_unmanaged(path, file)},
+        "aside": {}
+        if is_ours
+        else {path: _choose_backup_path(path) for path, file in found.items() if _is_unmanaged(path, file)},
     }
 
 

@@ -48,7 +48,9 @@ def _select_units_to_stop(want: Want, have: Have, obsolete):
     names = [os.path.basename(path) for path in obsolete] + [unit["name"] for unit in want["units"] if unit["absent"]]
     timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(have, name)]
     started = [name[: -len(".timer")] + ".service" for name in timers]
-    return list(dict.fromkeys(timers + [name for name in names if name in started or _is_active_or_enabled(have, name)]))
+    return list(
+        dict.fromkeys(timers + [name for name in names if name in started or _is_active_or_enabled(have, name)])
+    )
 
 
 def _is_active_or_enabled(have: Have, name):

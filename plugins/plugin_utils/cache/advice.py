@@ -183,7 +183,10 @@ def connections(host, facts, limits):
         evidence.append(f"{count(clients)} of {count(max_clients)} connections are open")
         do.append("Check the number of application processes. Each has a pool of REDIS_MAX_CONNECTIONS.")
     new_connections = interval["connections"]
-    if new_connections >= limits["connections"] and new_connections > limits["connections_share"] * interval["commands"]:
+    if (
+        new_connections >= limits["connections"]
+        and new_connections > limits["connections_share"] * interval["commands"]
+    ):
         used = f"{count(interval['commands'])} commands in {interval['seconds']} s"
         evidence.append(f"{count(new_connections)} new connections for {used}")
         do.append("Use one connection pool per process. Opening a connection costs more than a command.")

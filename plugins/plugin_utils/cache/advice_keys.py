@@ -92,7 +92,9 @@ def _check_sizes(database, where, limits):
             "Cache only the fields that are needed, use smaller pages, and prefer JSON to pickle.",
             "Compress large values, for example with zstd. This saves memory and bandwidth but costs CPU time.",
         ]
-        yield _make_finding("big_values", "medium", f"Large values{where} are slow to serialize and transfer", values, do)
+        yield _make_finding(
+            "big_values", "medium", f"Large values{where} are slow to serialize and transfer", values, do
+        )
     if unbounded:
         do = [
             "Limit the size of collections when writing: LTRIM, ZREMRANGEBYRANK, XADD MAXLEN.",

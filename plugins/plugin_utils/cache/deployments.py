@@ -42,9 +42,7 @@ def resolve_warm_request(policies, deployment, names):
                 f"`warm`{did_you_mean(deployment, known)}"
             )
         else:
-            text = (
-                f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is required; set it to one of {', '.join(known)}"
-            )
+            text = f"[CACHE_DEPLOYMENT_REQUIRED] cache_warm: is required; set it to one of {', '.join(known)}"
         return {"deployment": "", "families": {}, "errors": [text]}
     families = known[deployment]
     wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)

@@ -12,14 +12,14 @@ def size(number):
     return formatting.size(number, narrow=True)
 
 
-def share(part, whole):
-    """Format part/whole as a percentage, without rounding to 0 or 100."""
-    if not whole:
+def share(part, total):
+    """Format part/total as a percentage, without rounding to 0 or 100."""
+    if not total:
         return "-"
-    percent = 100 * part / whole
+    percent = 100 * part / total
     if part and percent < 0.1:
         return "<0.1 %"
-    return f"{min(percent, 99.9) if part < whole else percent:.{0 if percent in (0, 100) else 1}f} %"
+    return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
 
 
 def seconds(number):

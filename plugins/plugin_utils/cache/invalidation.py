@@ -51,7 +51,8 @@ def _resolve_family(variables, policy):
     if family not in policy["families"]:
         suggestion = did_you_mean(family, policy["families"])
         return [], [
-            f"[CACHE_FAMILY_UNKNOWN] family: unknown family {family}{suggestion}; use one of {', '.join(policy['families'])}"
+            f"[CACHE_FAMILY_UNKNOWN] family: unknown family {family}{suggestion}; "
+            f"use one of {', '.join(policy['families'])}"
         ]
     return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
 

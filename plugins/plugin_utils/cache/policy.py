@@ -149,7 +149,10 @@ def problems(host, policy):
             yield f"[VAR_WRONG_TYPE] {label}: must be a mapping with {', '.join(KEYS)}, or null"
             continue
         if not re.fullmatch(NAME, str(name)):
-            yield f"[CACHE_FAMILY_NAME_INVALID] {label}: the name must consist of lowercase letters, digits and underscores"
+            yield (
+                f"[CACHE_FAMILY_NAME_INVALID] {label}: "
+                "the name must consist of lowercase letters, digits and underscores"
+            )
         for text in _validate_family(name, family, _as_mapping(declared), policy, patterns):
             yield with_context(label, text)
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):

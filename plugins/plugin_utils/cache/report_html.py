@@ -18,7 +18,10 @@ def page(data, template):
     formatters = {name: getattr(formatting, name) for name in ("count", "size", "share", "seconds", "usec", "plural")}
     environment.filters.update({name: formatters[name] for name in ("count", "size", "seconds", "usec")})
     environment.globals.update(
-        share=formatters["share"], plural=formatters["plural"], percent=cache_pages.percent, scan_text=cache_pages.scan_text
+        share=formatters["share"],
+        plural=formatters["plural"],
+        percent=cache_pages.percent,
+        scan_text=cache_pages.scan_text,
     )
     return environment.from_string(source).render(report=data, parts=[parts(each) for each in data["databases"]])
 

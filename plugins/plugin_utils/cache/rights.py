@@ -35,7 +35,14 @@ def of_application(declared, divided):
     families = {} if declared is None else cache_policy.resolve_families(declared)
     family_types = {family["type"] for family in families.values()}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
-    rules = [*keys(families), CONNECTION, KEYS, *types, HEALTH, *([redis_commands.CLIENTS_OF_CLUSTER] if divided else [])]
+    rules = [
+        *keys(families),
+        CONNECTION,
+        KEYS,
+        *types,
+        HEALTH,
+        *([redis_commands.CLIENTS_OF_CLUSTER] if divided else []),
+    ]
     return " ".join(rules) if families else ""
 
 

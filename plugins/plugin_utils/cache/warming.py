@@ -48,7 +48,7 @@ def problems(family, pattern):
         yield "[CACHE_WARM_PARAMETERS_WITHOUT_SQL] warm parameters: can be used only with sql, not with file"
     if "file" in warm and not (isinstance(warm["file"], str) and warm["file"].startswith("/")):
         example = "{{ inventory_dir }}/warm/users.jsonl"
-        yield (f"[VAR_PATH_NOT_ABSOLUTE] warm file: must be an absolute path, such as {example}, not {warm['file']!r}")
+        yield f"[VAR_PATH_NOT_ABSOLUTE] warm file: must be an absolute path, such as {example}, not {warm['file']!r}"
 
 
 def _is_span(text):
@@ -62,7 +62,9 @@ def _validate_schedule(warm):
     for trigger in after if isinstance(after, list) else ():
         if trigger not in OCCASIONS:
             suggestion = did_you_mean(trigger, OCCASIONS)
-            yield f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(OCCASIONS)}"
+            yield (
+                f"[VAR_INVALID_CHOICE] warm after: unknown trigger {trigger}{suggestion}; use {' or '.join(OCCASIONS)}"
+            )
     if not _is_span(every):
         yield f"[CACHE_INTERVAL_INVALID] warm every: must be {KEYS['every']}, not {every!r}"
     if existing not in EXISTING:
@@ -124,9 +126,7 @@ def pace_problems(host):
             f"not {memory!r}"
         )
     if rate < 0:
-        yield (
-            f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
-        )
+        yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_warm_rate')}: is {rate}; specify keys/s, or 0 for no limit"
     rate, every = integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_every", "1s")
     if rate < 1:
         yield f"[VAR_OUT_OF_RANGE] {label_of(host, 'cache_metrics_rate')}: is {rate}, but must be at least 1 key/s"

@@ -25,7 +25,10 @@ def check(hosts, options, thresholds):
     """Return the errors, each with the affected hosts. `thresholds` contains the default thresholds."""
     found: dict = {}
     for host in hosts:
-        for text in (*variables.problems(host, options, home="group_vars/all"), *_validate_host(host, options, thresholds)):
+        for text in (
+            *variables.problems(host, options, home="group_vars/all"),
+            *_validate_host(host, options, thresholds),
+        ):
             found.setdefault(text, []).append(host.name)
     for members in machines(hosts).values():
         for variable in OF_THE_MACHINE:
@@ -222,7 +225,10 @@ def targets(hosts, options):
 def _build_target(host, exporter, options, uri=None, **labels):
     target = {"__param_target": uri} if uri else {}
     labels = {name: value for name, value in labels.items() if value}
-    return {"targets": [_format_endpoint(host, exporter, options)], "labels": {"instance": host.name, **labels, **target}}
+    return {
+        "targets": [_format_endpoint(host, exporter, options)],
+        "labels": {"instance": host.name, **labels, **target},
+    }
 
 
 def _format_endpoint(host, exporter, options):

@@ -12,6 +12,6 @@ cache_warm_memory: 0.9
 cache_warm_seconds: 3600
 cache_warm_query_seconds: 300
 
-# -- metrics of the families, where the inventory has a group `monitoring`
+# -- key family metrics, exported if monitoring is enabled
 cache_metrics_every: 15min
 cache_metrics_rate: 5000

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: cache
   author: Cistern
-  description: What a Redis deployment caches, and for how long
+  description: Key families, TTLs, invalidation and warming for a Redis cache
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

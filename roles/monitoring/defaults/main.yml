@@ -1,13 +1,13 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# Documented in meta/argument_specs.yml.
 
-# -- where the programs of a machine are
+# -- exporters
 monitoring_address: ''
 monitoring_node_port: 9100
 monitoring_redis_port: 9121
 monitoring_postgresql_port: 9187
 
-# -- what watches
+# -- Prometheus and Alertmanager
 monitoring_sentinels: true
 monitoring_bind: 127.0.0.1
 monitoring_prometheus_port: 9090
@@ -17,7 +17,7 @@ monitoring_scrape_interval: 15s
 monitoring_retention: 30d
 monitoring_retention_size: ''
 
-# -- what is alarming, and who is told
+# -- alerts and notifications
 monitoring_thresholds: {}
 monitoring_rules: []
 monitoring_receivers: []

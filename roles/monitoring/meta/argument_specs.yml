@@ -1,12 +1,12 @@
 ---
-# The one reference of the role's variables; docs/reference/monitoring.md is generated from it (`make docs`).
+# `make docs` generates docs/reference/monitoring.md from this file.
 argument_specs:
   main:
-    short_description: Prometheus, Alertmanager, and the exporters of what they watch
+    short_description: Prometheus, Alertmanager and exporters for Redis and Citus
     description:
-      - On the hosts of the group C(monitoring), Prometheus and Alertmanager; on each machine of the inventory the exporters of
-        what runs there. All of them come from the distribution.
-      - What is watched is what the inventory has. Several hosts in the group watch all of it, each for itself.
+      - Installs Prometheus and Alertmanager on the hosts in the group C(monitoring), and the required exporters on every machine.
+        All packages come from the distribution.
+      - The scrape targets are derived from the inventory. If the group has several hosts, each monitors all targets independently.
     options:
       cistern_monitoring:
         description:
@@ -16,32 +16,32 @@ argument_specs:
         type: bool
       monitoring_address:
         description:
-          - Address at which Prometheus reaches the exporters of the machine, and on which they listen. An address, not a name.
-          - Empty is O(cistern.core.redis#role:main:redis_address), C(citus_address) or C(ansible_host), the first of them that the inventory has.
+          - IP address on which the machine's exporters listen and at which Prometheus scrapes them. Host names are not accepted.
+          - If empty, the first of O(cistern.core.redis#role:main:redis_address), C(citus_address) and C(ansible_host) that is set.
         type: str
         default: ''
       monitoring_node_port:
-        description: Port of the exporter of the machine.
+        description: Port of the node exporter.
         type: int
         default: 9100
       monitoring_redis_port:
-        description: Port of the exporter of the Redis instances of the machine and of its Sentinel.
+        description: Port of the Redis exporter, which covers all Redis instances and the Sentinel on the machine.
         type: int
         default: 9121
       monitoring_postgresql_port:
-        description: Port of the exporter of PostgreSQL.
+        description: Port of the PostgreSQL exporter.
         type: int
         default: 9187
       monitoring_sentinels:
         description:
-          - Whether the Sentinel of the host is asked. One of Redis before 6.2, as on Ubuntu 22.04, has no users that an exporter
-            could log in as. Write V(false) there, or its alerts fire as long as it runs.
+          - Whether to scrape the host's Sentinel. Before Redis 6.2, as on Ubuntu 22.04, Sentinel has no ACL users for the exporter.
+            Set V(false) on such hosts, or the Sentinel alerts fire permanently.
         type: bool
         default: true
       monitoring_bind:
         description:
-          - Address on which Prometheus and Alertmanager listen. Neither asks for a password, so that the baseline is
-            the machine itself, which is reached through SSH.
+          - Address on which Prometheus and Alertmanager listen. Neither requires authentication, so the default is the loopback
+            address. Use an SSH tunnel to reach them.
         type: str
         default: 127.0.0.1
       monitoring_prometheus_port:
@@ -53,19 +53,19 @@ argument_specs:
         type: int
         default: 9093
       monitoring_environment:
-        description: The label C(environment) of every alert.
+        description: Value of the C(environment) label on every alert.
         type: str
-        default: name of the folder of the inventory
+        default: name of the inventory directory
       monitoring_scrape_interval:
-        description: How often everything is asked, and every rule evaluated. The rules are made for 10 to 30 seconds.
+        description: Interval for scrapes and rule evaluation. The rules assume 10 to 30 seconds.
         type: str
         default: 15s
       monitoring_retention:
-        description: How long measurements are kept.
+        description: How long Prometheus retains metrics.
         type: str
         default: 30d
       monitoring_retention_size:
-        description: How much disk they may take, such as V(50GB). Empty sets no limit.
+        description: Maximum disk space for metrics, such as V(50GB). Empty is unlimited.
         type: str
         default: ''
       monitoring_thresholds:
@@ -73,28 +73,28 @@ argument_specs:
         type: dict
         default: {}
       monitoring_rules:
-        description: Rules of your own beside the role's, as paths of files on the controller.
+        description: Paths of additional Prometheus rule files on the controller.
         type: list
         elements: str
         default: []
       monitoring_receivers:
         description:
-          - Who is told of an alert, in the spelling of Alertmanager's C(receivers). Without one nobody is told.
-          - May hold secrets, which belong into Ansible Vault. The file on the host is readable by Alertmanager alone.
+          - Notification receivers, in the format of Alertmanager's C(receivers). Without a receiver, no notifications are sent.
+          - Store any secrets in Ansible Vault. Only Alertmanager can read the file on the host.
         type: list
         elements: dict
         default: []
       monitoring_route:
-        description: Alertmanager's C(route), laid over the baseline, by which the first of O(monitoring_receivers) is told of all.
+        description: Overrides for Alertmanager's C(route). By default, all alerts go to the first of O(monitoring_receivers).
         type: dict
         default: {}
   remove:
-    short_description: Take monitoring off a machine
+    short_description: Remove monitoring from a machine
     description:
-      - Stops what the role has made run there, and removes its files. Measurements and packages stay.
+      - Stops the role's services and removes its files. Collected metrics and packages remain.
       - Used by C(playbooks/monitoring_remove.yml).
     options:
       monitoring_remove:
-        description: The inventory host whose machine it is, or V(all). It confirms what is removed; there is no default.
+        description: An inventory host on the machine to remove monitoring from, or V(all). It also serves as the confirmation.
         type: str
         required: true

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: monitoring
   author: Cistern
-  description: Prometheus, Alertmanager, and the exporters of what they watch
+  description: Prometheus, Alertmanager and exporters for Redis and Citus
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

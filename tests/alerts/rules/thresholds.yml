@@ -1,4 +1,4 @@
-# The thresholds of the tests: the defaults of `monitoring_thresholds`, as the role renders them.
+# The defaults of `monitoring_thresholds`, as the role renders them.
 groups:
   - name: thresholds
     rules:

@@ -14,13 +14,13 @@ class Tally:
     """Accumulates statistics from pages of keys. `families` is the policy's key_patterns.Families."""
 
     def __init__(self, policy, families):
-        self._of = families.of
+        self._find_family = families.of
         self._families = {name: _FamilyStats(family) for name, family in policy["families"].items()}
         self._unknown = _UnknownKeyStats()
 
     def add(self, page):
         for key, ttl, size, kind in page:
-            name = self._of(key)
+            name = self._find_family(key)
             if name is None:
                 self._unknown.add(key, ttl, size)
             else:
@@ -118,6 +118,7 @@ class _UnknownKeyStats(_KeyStats):
     def summary(self):
         most_common = sorted(self.shapes.items(), key=lambda item: (-item[1][0], item[0]))[:SHAPES]
         patterns = [
-            {"pattern": name, "keys": keys, "bytes": size, "example": shown(key)} for name, (keys, size, key) in most_common
+            {"pattern": name, "keys": keys, "bytes": size, "example": shown(key)}
+            for name, (keys, size, key) in most_common
         ]
         return {**super().summary(), "patterns": patterns}

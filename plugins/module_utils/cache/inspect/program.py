@@ -32,12 +32,12 @@ def main(_verb, _arguments):
 
 
 def read():
-    text = _credential("job.json")
+    text = _read_credential("job.json")
     job = json.loads("\n".join(line for line in text.splitlines() if not line.startswith("#")))
-    return {**job, "password": _credential("redis.password").rstrip("\n")}
+    return {**job, "password": _read_credential("redis.password").rstrip("\n")}
 
 
-def _credential(name):
+def _read_credential(name):
     with open(os.path.join(os.environ["CREDENTIALS_DIRECTORY"], name), encoding="utf-8") as file:
         return file.read()
 

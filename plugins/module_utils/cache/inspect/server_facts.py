@@ -121,10 +121,10 @@ def slow_log(client):
         return {"entries": 0, "newest": []}
     # The scan's own script can appear here on an overloaded machine.
     others = [each for each in entries if SHA.encode() not in each[3]]
-    return {"entries": number, "newest": [_parse_slow_entry(each) for each in others]}
+    return {"entries": number, "newest": [_slow(each) for each in others]}
 
 
-def _parse_slow_entry(entry):
+def _slow(entry):
     words = [word if isinstance(word, bytes) else str(word).encode() for word in entry[3]]
     name = shown(words[0]).lower()
     rest = len(words) - 1

@@ -61,7 +61,7 @@ class Scan:
         self.suffix = "_RO" if int(version.split(".")[0]) >= 7 else ""
         # An estimate, until commandstats provides a measurement.
         self._page_seconds = page * 5e-6
-        self._looked = self._stats = None
+        self._measured_at = self._stats = None
 
     def pages_of(self, client):
         """Yield the keys of the client's database as lists of (key, TTL in milliseconds or -1, bytes, type)."""
@@ -72,7 +72,7 @@ class Scan:
             cursor, keys = self._query(client, cursor)
             self.keys += len(keys)
             self.pages += 1
-            self._look(page_start)
+            self._measure_server_time(page_start)
             yield keys
             if not cursor:
                 break
@@ -81,11 +81,11 @@ class Scan:
             next_page_at = max(next_page_at, page_start - MAX_CATCH_UP_SECONDS) + pause
             time.sleep(max(MIN_PAUSE_FACTOR * self._page_seconds, next_page_at - time.perf_counter()))
         self.seconds += time.perf_counter() - scan_start
-        self._look(None)
+        self._measure_server_time(None)
 
-    def _look(self, now):
+    def _measure_server_time(self, now):
         """Periodically measure the server time per page from INFO commandstats."""
-        if now is not None and self._looked is not None and now - self._looked < MEASURE_INTERVAL_SECONDS:
+        if now is not None and self._measured_at is not None and now - self._measured_at < MEASURE_INTERVAL_SECONDS:
             return
         records = self.client.info("commandstats")
         scan_stats = [records[f"cmdstat_{name}"] for name in COMMANDS[self.by] if f"cmdstat_{name}" in records]
@@ -94,23 +94,25 @@ class Scan:
             used = max(0.0, spent - self._stats[1])
             self._page_seconds = used / (pages - self._stats[2])
             self.busy += used
-        self._looked, self._stats = now, (self.by, spent, pages)
+        self._measured_at, self._stats = now, (self.by, spent, pages)
 
     def _query(self, client, cursor):
         if self.by == "script":
             try:
-                return self._by_script(client, cursor)
+                return self._scan_with_script(client, cursor)
             except redis.ResponseError as error:
                 if NON_LOCAL_KEY_ERROR in str(error):
-                    return self._by_commands(client, cursor)
+                    return self._scan_with_commands(client, cursor)
                 # Denied by the ACL, or disabled with rename-command.
-                refused = isinstance(error, redis.exceptions.NoPermissionError) or str(error).startswith(UNKNOWN_COMMAND_ERRORS)
+                refused = isinstance(error, redis.exceptions.NoPermissionError) or str(error).startswith(
+                    UNKNOWN_COMMAND_ERRORS
+                )
                 if not refused:
                     raise
                 self.by = "commands"
-        return self._by_commands(client, cursor)
+        return self._scan_with_commands(client, cursor)
 
-    def _by_script(self, client, cursor):
+    def _scan_with_script(self, client, cursor):
         words = (0, cursor, self.page)
         try:
             cursor, keys, records = client.execute_command(f"EVALSHA{self.suffix}", SHA, *words)
@@ -122,7 +124,7 @@ class Scan:
             offset += length
         return int(cursor), found
 
-    def _by_commands(self, client, cursor):
+    def _scan_with_commands(self, client, cursor):
         cursor, names = client.scan(cursor, count=self.page)
         pipeline = client.pipeline(transaction=False)
         for name in names:

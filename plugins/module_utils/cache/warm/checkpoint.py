@@ -41,7 +41,7 @@ class Checkpoint:
 
     def position(self, name, digest, shortest):
         """Return the resume position, or None to start over. `shortest` is the minimum TTL in seconds."""
-        positions = self._valid(read(self._path), name, digest)
+        positions = self._get_valid_entry(read(self._path), name, digest)
         return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
 
     def first(self, name):
@@ -55,7 +55,7 @@ class Checkpoint:
 
     def keep(self, name, digest, position, first=()):
         positions = read(self._path)
-        before = self._valid(positions, name, digest) or {
+        before = self._get_valid_entry(positions, name, digest) or {
             "source": digest,
             "server": self.server,
             "began": self._began.get(name) or self._now(),
@@ -70,7 +70,7 @@ class Checkpoint:
         if positions.pop(name, None) is not None:
             write_text(self._path, json.dumps(positions), mode=0o600)
 
-    def _valid(self, positions, name, digest):
+    def _get_valid_entry(self, positions, name, digest):
         found = positions.get(name)
         same = isinstance(found, dict) and (found.get("source"), found.get("server")) == (digest, self.server)
         return found if same else None

@@ -46,23 +46,23 @@ class Packer:
 
     def __init__(self, family, existing="keep", script="", chance=random.random):
         pattern = Pattern(family["key"])
-        self.names, self._filled = pattern.names, _make_key_builder(pattern)
-        self.type, self._keeps, self._script, self._chance = family["type"], existing == "keep", script, chance
-        self._longest = family["ttl"] * 1000
-        self._shorter = int(self._longest * family.get("jitter", 0) / 100)
-        self._tail = b"$2\r\nNX\r\n" if self._keeps else b""
-        self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps else 5)
+        self.names, self._build_key = pattern.names, _make_key_builder(pattern)
+        self.type, self._keeps_existing, self._script, self._chance = family["type"], existing == "keep", script, chance
+        self._max_ttl_ms = family["ttl"] * 1000
+        self._jitter_ms = int(self._max_ttl_ms * family.get("jitter", 0) / 100)
+        self._tail = b"$2\r\nNX\r\n" if self._keeps_existing else b""
+        self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps_existing else 5)
 
     def key(self, row):
         """Return the key of a row (bytes)."""
         try:
-            return self._filled(row)
+            return self._build_key(row)
         except KeyError as error:
             raise Unfit(f"[CACHE_ROW_COLUMN_MISSING] has no column {error.args[0]}") from error
 
     def lives(self):
         """Return a TTL in milliseconds, with random jitter."""
-        return self._longest - int(self._chance() * self._shorter) if self._shorter else self._longest
+        return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
     def pack(self, row):
         """Return (encoded command, estimated server memory in bytes)."""
@@ -83,7 +83,7 @@ class Packer:
         words = _encode_elements(self.type, value)
         if not words:
             raise Empty
-        mode = "keep" if self._keeps else "replace"
+        mode = "keep" if self._keeps_existing else "replace"
         command = packed("EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.lives(), *words)
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
 
@@ -102,7 +102,9 @@ def _make_key_builder(pattern):
         return build_simple_key
 
     def build_key(row):
-        return "".join(value if kind == "text" else _format_key_part(value, row[value]) for kind, value in pattern.parts).encode()
+        return "".join(
+            value if kind == "text" else _format_key_part(value, row[value]) for kind, value in pattern.parts
+        ).encode()
 
     return build_key
 
@@ -180,23 +182,23 @@ class Memory:
 
     def __init__(self, connection, share, now=time.monotonic):
         self._connection, self._share, self._now = connection, share, now
-        self._left, self._looked, self.evicted, self.text = 0, None, None, ""
+        self._budget, self._refreshed_at, self.evicted, self.text = 0, None, None, ""
 
     def due(self, cost):
         """Return whether INFO must be queried before writing `cost` bytes."""
-        return self._looked is None or self._left < cost or self._now() - self._looked > 1
+        return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
     def look(self):
         info = self._connection.info("memory")
         limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
-        self._looked = self._now()
-        self._left = (int(limit * self._share) - used) // 2 if limit else 1 << 62
+        self._refreshed_at = self._now()
+        self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_memory is {self._share}"
 
     def take(self, cost):
         """Deduct `cost` bytes from the budget and return whether they fit."""
-        self._left -= cost
-        return self._left >= 0
+        self._budget -= cost
+        return self._budget >= 0
 
 
 # Server errors that stop warming a family: {error prefix: (final state, message)}.

@@ -17,15 +17,24 @@ def line(reports):
     ended = sum(report["state"] not in ("filling", "waiting") for report in reports)
     if not current:
         return (
-            f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done" if reports else "[CACHE_WARM_START] starting"
+            f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done"
+            if reports
+            else "[CACHE_WARM_START] starting"
         )
-    counts = f"{current['from'] + current['read']} rows read, {current['written']} keys written, {current['kept']} already present"
+    counts = (
+        f"{current['from'] + current['read']} rows read, {current['written']} keys written, "
+        f"{current['kept']} already present"
+    )
     return f"[CACHE_WARM_PROGRESS] {ended} of {len(reports)} families done; {current['family']}: {counts}"
 
 
 def planned(job, counts, files):
     """Return a check mode message for each family that would be warmed."""
-    return [_describe_planned_family(job, job["families"][each["family"]], each, files) for each in counts if not each["why"]]
+    return [
+        _describe_planned_family(job, job["families"][each["family"]], each, files)
+        for each in counts
+        if not each["why"]
+    ]
 
 
 def replaced(job, counts):

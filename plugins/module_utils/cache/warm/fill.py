@@ -41,10 +41,10 @@ class Filling:
         self._batch, self._cost, self._bytes = [], 0, 0
         # (command count, source position) of each batch whose replies have not been read.
         self._sent: collections.deque = collections.deque()
-        self._saved = time.monotonic()
+        self._saved_at = time.monotonic()
         self._source: typing.Any = None
         self._slots: typing.Any = None
-        self._position, self._whole, self._first = None, True, []
+        self._position, self._can_advance, self._first = None, True, []
 
     def run(self, source):
         """Warm the family from a source. Return the report, whose `state` and `why` give the outcome."""
@@ -52,7 +52,7 @@ class Filling:
         report["state"] = "filling"
         try:
             self._source = source
-            self._fill()
+            self._load_rows()
             end = ("done", "")
         except Gone as error:
             end = ("interrupted", str(error))
@@ -64,29 +64,29 @@ class Filling:
             end = ("interrupted", f"[CACHE_WARM_CONNECTION_LOST] the connection to the server was lost ({error})")
         except Refused as error:
             end = end_of(str(error)) or ("failed", f"[CACHE_WARM_COMMAND_REJECTED] the server returned {error}")
-        except _Ended as ended:
+        except _FamilyStopped as ended:
             end = ended.args
         finally:
             self._drain()
-        self._end(*end)
+        self._finish(*end)
         report["seconds"] = round(time.monotonic() - began, 3)
         return report
 
-    def _fill(self):
+    def _load_rows(self):
         family, report = self._family, self.report
-        self._awake()
+        self._reconnect_if_idle()
         slots = self._slots = Slots(self._connection)
         script = "" if family["type"] == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
         packer = Packer(family, family["warm"].get("existing", "keep"), script)
         pack, first = packer.pack, self._first
-        self._goes_on()
-        start = position = self._start()
+        self._raise_if_stopped()
+        start = position = self._find_resume_position()
         report["from"] = start[0] if start else 0
         for row, position in self._source.rows(start):  # noqa: B007 - the last one is needed
             report["read"] += 1
             if not report["read"] % STOP_CHECK_ROWS:
                 # Check here too, because skipped rows never trigger a send.
-                self._goes_on()
+                self._raise_if_stopped()
             try:
                 if row.__class__ is Broken:
                     raise Unfit(row)
@@ -98,7 +98,9 @@ class Filling:
                 report["empty"] += 1
                 continue
             except (Unfit, UnicodeEncodeError) as error:
-                self._wrong(with_context(f"row {position[0]}", with_default("[CACHE_ROW_INVALID_ENCODING]", error)))
+                self._record_failure(
+                    with_context(f"row {position[0]}", with_default("[CACHE_ROW_INVALID_ENCODING]", error))
+                )
                 continue
             if len(first) < FIRST:
                 first.append(packer.key(row).decode())
@@ -108,9 +110,9 @@ class Filling:
             if len(self._batch) >= self._size or self._bytes > BATCH_BYTES:
                 self._send(position)
         self._send(position)
-        self._answers()
+        self._read_replies()
 
-    def _start(self):
+    def _find_resume_position(self):
         """Return the resume position, or None to start over, for example after FLUSHDB."""
         checkpoints, name = self._checkpoint, self.report["family"]
         if not checkpoints:
@@ -122,61 +124,67 @@ class Filling:
         checkpoints.begin(name)
         return None
 
-    def _awake(self):
+    def _reconnect_if_idle(self):
         """Reconnect if the server's `timeout` closed the idle connection during a slow source query."""
         if not self._connection.idle():
             return
-        self._answers()
+        self._read_replies()
         checkpoints = self._checkpoint
-        if self._connection.revived() and checkpoints and self._connection.info("server")["run_id"] != checkpoints.server:
-            raise _Ended(
+        if (
+            self._connection.revived()
+            and checkpoints
+            and self._connection.info("server")["run_id"] != checkpoints.server
+        ):
+            raise _FamilyStopped(
                 "interrupted", "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run starts over"
             )
 
-    def _goes_on(self):
+    def _raise_if_stopped(self):
         why = self._stops() if self._stops else ""
         if why:
             raise Stopped(why)
 
     def _send(self, position):
         """Send the batch, then read the previous batch's replies, so that the server works while rows are encoded."""
-        self._goes_on()
+        self._raise_if_stopped()
         if self._batch:
-            self._awake()
+            self._reconnect_if_idle()
             if self._memory.due(self._cost):
-                self._answers()
+                self._read_replies()
                 self._memory.look()
             if not self._memory.take(self._cost):
-                raise _Ended("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
+                raise _FamilyStopped("full", f"[CACHE_WARM_MEMORY_LIMIT] memory limit reached: {self._memory.text}")
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
             self._batch, self._cost, self._bytes = [], 0, 0
-            self._answers(left=1)
+            self._read_replies(left=1)
             self._pace.sent(count)
-        if time.monotonic() - self._saved > 0.5:
-            self._save()
+        if time.monotonic() - self._saved_at > 0.5:
+            self._save_progress()
 
-    def _answers(self, left=0):
+    def _read_replies(self, left=0):
         """Read replies until at most `left` batches are outstanding."""
         while len(self._sent) > left:
-            self._counted(*self._sent.popleft())
+            self._count_replies(*self._sent.popleft())
             if self._probe and not self.report["written"] and self.report["kept"] >= PROBED:
-                raise _Ended("warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present")
+                raise _FamilyStopped(
+                    "warm", f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present"
+                )
 
     def _drain(self):
         """Read the outstanding replies, which the next command would otherwise mistake for its own."""
         while self._sent:
             try:
-                self._counted(*self._sent.popleft())
-            except _Ended:
+                self._count_replies(*self._sent.popleft())
+            except _FamilyStopped:
                 # The first error has already been reported.
                 continue
             except OSError:
                 self._sent.clear()
 
-    def _counted(self, count, position):
-        """Count the replies to a batch. Raises _Ended at the first fatal error."""
+    def _count_replies(self, count, position):
+        """Count the replies to a batch. Raises _FamilyStopped at the first fatal error."""
         lines = self._connection.lines(count)
         written = lines.count(b"+OK") + lines.count(b":1")
         kept = lines.count(b"$-1") + lines.count(b":0")
@@ -185,44 +193,44 @@ class Filling:
         if written + kept < count:
             for line in lines:
                 if line[:1] == b"-":
-                    self._refused(line[1:].decode(errors="replace"))
-        if self._whole:
+                    self._handle_error_reply(line[1:].decode(errors="replace"))
+        if self._can_advance:
             self._position = position
 
-    def _refused(self, text):
+    def _handle_error_reply(self, text):
         if self._slots.moved(text):
             self.report["moved"] += 1
             return
         end = end_of(text)
         if end:
             # Later replies are still counted, but the next run resumes before the rejected batch.
-            self._whole = False
-            raise _Ended(*end)
-        self._wrong(f"[CACHE_WARM_COMMAND_REJECTED] the server returned {text}")
+            self._can_advance = False
+            raise _FamilyStopped(*end)
+        self._record_failure(f"[CACHE_WARM_COMMAND_REJECTED] the server returned {text}")
         if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
-            raise _Ended("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
+            raise _FamilyStopped("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
 
-    def _wrong(self, text):
+    def _record_failure(self, text):
         self.report["failed"] += 1
         if len(self.report["wrong"]) < SHOWN:
             self.report["wrong"].append(text)
 
-    def _save(self):
-        self._saved = time.monotonic()
+    def _save_progress(self):
+        self._saved_at = time.monotonic()
         if self._checkpoint and self._position and getattr(self._source, "can_go_on", True):
             digest = self._slots.digest(self._source)
             self._checkpoint.keep(self.report["family"], digest, self._position, self._first)
         if self._on_report:
             self._on_report(self.report)
 
-    def _end(self, state, why=""):
+    def _finish(self, state, why=""):
         """Record the final state. Only an interrupted family keeps its checkpoint."""
         if state == "interrupted":
-            self._save()
+            self._save_progress()
         elif self._checkpoint:
             self._checkpoint.drop(self.report["family"])
         self.report.update(state=state, why=why)
 
 
-class _Ended(Exception):
+class _FamilyStopped(Exception):
     """Stops warming the family. The arguments are (state, message)."""

@@ -96,7 +96,9 @@ def run(job, folder, on_report=None, stops=None, probe=False):
             return result
         result["slots"] = Slots(connection).texts()
         before = int(connection.info("stats")["evicted_keys"])
-        checkpoints = checkpoint.Checkpoint(os.path.join(folder, "checkpoint.json"), connection.info("server")["run_id"])
+        checkpoints = checkpoint.Checkpoint(
+            os.path.join(folder, "checkpoint.json"), connection.info("server")["run_id"]
+        )
         for report, family in zip(reports, job["families"].values()):
             try:
                 source = sources.source_of(family, job["database"])

@@ -18,8 +18,17 @@ def problems(claims, found):
     """Return a coded message for each conflict or missing prerequisite."""
     if not claims or not found:
         return []
-    messages = [*_check_clusters(claims, found), *_check_ports(claims, found), *_check_directories(claims, found), *_check_boot_conflicts(claims, found)]
-    messages += [*_check_unit_files(claims, found), *unit_judge.problems(claims, found), *_check_bind_addresses(claims, found)]
+    messages = [
+        *_check_clusters(claims, found),
+        *_check_ports(claims, found),
+        *_check_directories(claims, found),
+        *_check_boot_conflicts(claims, found),
+    ]
+    messages += [
+        *_check_unit_files(claims, found),
+        *unit_judge.problems(claims, found),
+        *_check_bind_addresses(claims, found),
+    ]
     messages += [
         f"[HOST_PREREQUISITE_MISSING] {claims['host']} does not have {each['path']}; "
         f"run {each['made_by']} first to create it"
@@ -182,7 +191,8 @@ def _check_boot_conflicts(claims, found):
                 claim, resource = candidate, f"port {each['port']}"
         if claim:
             yield (
-                f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {resource} on {claims['host']} is also used by {each['unit']} "
+                f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {resource} on {claims['host']} "
+                f"is also used by {each['unit']} "
                 f"({each['program']} {each['conf']}), which is stopped but starts at boot; "
                 f"disable it (systemctl disable {each['unit']}), or change {claim['variable']}"
             )
@@ -214,7 +224,11 @@ def _check_bind_addresses(claims, found):
         )
         suggestions = [_suggest_address(each, found["own"]) if each in missing else each for each in claim["addresses"]]
         suggestions = [each for each in dict.fromkeys(suggestions) if each]
-        text = f"[{', '.join(suggestions or ['127.0.0.1'])}]" if claim["is_list"] else (suggestions or ["<local address>"])[0]
+        text = (
+            f"[{', '.join(suggestions or ['127.0.0.1'])}]"
+            if claim["is_list"]
+            else (suggestions or ["<local address>"])[0]
+        )
         yield f"{problem}; set {claim['variable']}: {text}"
 
 

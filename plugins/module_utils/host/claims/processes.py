@@ -36,7 +36,7 @@ def holders(sockets):
     for owner in sorted(groups, key=lambda owner: owner[0] not in sockets.values()):
         if len(found) == len(sockets):
             break
-        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _find_open_sockets(pid, sockets)):
+        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _holds(pid, sockets)):
             found.setdefault(int(inode), process)
     return found
 
@@ -51,7 +51,10 @@ def in_folders(folders, names):
             groups.setdefault(owner, []).append(pid)
     found = []
     for owner, pids in groups.items():
-        found += [process for _key, process in _probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))]
+        found += [
+            process
+            for _key, process in _probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))
+        ]
     return found
 
 
@@ -79,17 +82,17 @@ def _read_process(pid):
         "pid": pid,
         "name": words[0] if words else "",
         "is_sentinel": any("sentinel" in word for word in words),
-        "folder": _read_link(f"{PROC}/{pid}/cwd"),
+        "folder": _link(f"{PROC}/{pid}/cwd"),
         "unit": unit(pid),
     }
     # Read this last, to confirm that the process was alive during the other reads.
-    program = _read_link(f"{PROC}/{pid}/exe")
+    program = _link(f"{PROC}/{pid}/exe")
     if not program:
         raise ProcessLookupError(pid)
     return {**process, "program": program.replace(" (deleted)", "")}
 
 
-def _find_open_sockets(pid, inodes):
+def _holds(pid, inodes):
     """Return [(inode, process)] for the given sockets that a process has open. Raises PermissionError."""
     found = []
     folder = f"{PROC}/{pid}/fd"
@@ -153,7 +156,7 @@ def _run_as_user(owner, probe):
     return json.loads(text) if text else []
 
 
-def _read_link(path):
+def _link(path):
     try:
         return os.readlink(path)
     except OSError:

@@ -69,7 +69,8 @@ def _check_command(claim, commands):
     formatted = " ".join(_format_option(*each) for each in options)
     remedy = f"set {variables} and remove" if variables else "remove"
     return (
-        f"[UNIT_OPTIONS_OVERRIDDEN] starts {unit} with {formatted}, which overrides the inventory; {remedy} the override"
+        f"[UNIT_OPTIONS_OVERRIDDEN] starts {unit} with {formatted}, which overrides the inventory; "
+        f"{remedy} the override"
     )
 
 

@@ -1,9 +1,9 @@
-# Backups of Redis. Each instance tells what the repository has, as of its own last run, and how that run ended.
+# Redis backups. Each instance reports the result of its last run and the repository contents that it saw.
 groups:
   - name: backup
     rules:
-      # -- recorded; a host that has not run since knows less, so that the latest counts. Instances that are no replicas of each
-      # other have backups of their own: there the oldest of these counts. The shards of a cluster are one backup together
+      # -- recording rules. Use the newest report, because hosts that have not run since are out of date. Standalone instances have separate backups,
+      # so use the oldest for them. The shards of a cluster form one backup.
       - record: deployment:redis_backup_newest:seconds
         expr: >-
           min by (deployment) (cistern_redis_backup_timestamp_seconds and on (deployment) cistern:redis_replicas == 0
@@ -16,13 +16,13 @@ groups:
           or max by (deployment) (cistern_redis_backup_verified_timestamp_seconds)
       - record: redis_backup_age_seconds
         expr: time() - deployment:redis_backup_newest:seconds
-      # 0 is never, which has no age
+      # 0 means never.
       - record: redis_backup_verified_age_seconds
         expr: time() - (deployment:redis_backup_verified:seconds > 0)
 
-      # -- is there one?
-      # A copy takes its time, hence the quarter of an hour. Before the first backup nothing is told: a day is what a daily one
-      # may take to come, and what the exporters may be away for, which has alerts of its own.
+      # -- availability
+      # 15 minutes are allowed for the backup itself. No metric exists before the first backup, so allow a day for a daily schedule or an exporter
+      # outage, which has its own alerts.
       - alert: RedisBackupOld
         expr: >-
           redis_backup_age_seconds
@@ -32,14 +32,13 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The newest backup of {{ $labels.deployment }} is old, or there is none.
+          summary: The newest backup of {{ $labels.deployment }} is overdue or missing.
           description: >-
-            {{ range query (printf "redis_backup_age_seconds{deployment=\"%s\"}" $labels.deployment) }}It is
-            {{ .Value | humanizeDuration }} old.{{ else }}No host has told of one for a day.{{ end }}
-            What has changed since is lost with the deployment.
+            {{ range query (printf "redis_backup_age_seconds{deployment=\"%s\"}" $labels.deployment) }}It is {{ .Value | humanizeDuration }}
+            old.{{ else }}No host has reported a backup for a day.{{ end }} Later changes cannot be restored.
           runbook_url: docs/alerts/RedisBackupOld.md
-      # The timers of a deployment go off within a minute of each other: who began two minutes before the run that failed, and has
-      # a backup, has made up for it.
+      # A deployment's timers fire within a minute of each other. A backup that another host started up to two minutes before the failed run makes up
+      # for it.
       - alert: RedisBackupFailed
         expr: >-
           cistern_redis_backup_run_success == 0
@@ -49,23 +48,22 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The last run of the backup of {{ $labels.deployment }} on the machine of {{ $labels.instance }} failed.
+          summary: The last backup of {{ $labels.deployment }} failed on {{ $labels.instance }}.
           description: >-
-            No host has taken one since.
-            {{ range query (printf "redis_backup_age_seconds{deployment=\"%s\"}" $labels.deployment) }}The newest is
-            {{ .Value | humanizeDuration }} old.{{ else }}There is none yet.{{ end }}
+            No host has completed a backup since. {{ range query (printf "redis_backup_age_seconds{deployment=\"%s\"}" $labels.deployment)
+            }}The newest is {{ .Value | humanizeDuration }} old.{{ else }}No backup exists yet.{{ end }}
           runbook_url: docs/alerts/RedisBackupFailed.md
       - alert: RedisBackupRepositoryUnreachable
         expr: cistern_redis_backup_repository_reachable == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The machine of {{ $labels.instance }} does not reach the repository of the backups of {{ $labels.deployment }}.
-          description: Its last run could put nothing there, and cannot tell what is there. Other machines may reach it.
+          summary: "{{ $labels.instance }} cannot reach the backup repository of {{ $labels.deployment }}."
+          description: Its last run could not store or list backups. Other machines may be unaffected.
           runbook_url: docs/alerts/RedisBackupRepositoryUnreachable.md
 
-      # -- is it any good?
-      # as above: another host may verify it in the same minute, and takes as long as it takes
+      # -- integrity
+      # As above, another host may verify the backup at the same time, and may take a while.
       - alert: RedisBackupVerificationFailed
         expr: >-
           cistern_redis_backup_verify_success == 0
@@ -74,10 +72,10 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: The backup of {{ $labels.deployment }} could not be verified on the machine of {{ $labels.instance }}.
-          description: It could not be restored, or is not what was copied. No other one has been verified since.
+          summary: Verification of the backup of {{ $labels.deployment }} failed on {{ $labels.instance }}.
+          description: The test restore failed or returned different data. No backup has been verified since.
           runbook_url: docs/alerts/RedisBackupVerificationFailed.md
-      # One that was never verified is counted from when it was first heard of: a weekly verification comes within eight days.
+      # Without any verification, count from the first report. A weekly verification runs within eight days.
       - alert: RedisBackupUnverified
         expr: >-
           redis_backup_verified_age_seconds
@@ -89,13 +87,13 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: No backup of {{ $labels.deployment }} has been verified for long, or ever.
+          summary: Backup verification for {{ $labels.deployment }} is overdue.
           description: >-
-            {{ range query (printf "redis_backup_verified_age_seconds{deployment=\"%s\"}" $labels.deployment) }}The last time was
-            {{ .Value | humanizeDuration }} ago.{{ else }}There have been backups for more than a week.{{ end }}
-            Nobody knows whether they can be restored.
+            {{ range query (printf "redis_backup_verified_age_seconds{deployment=\"%s\"}" $labels.deployment) }}The last verification was
+            {{ .Value | humanizeDuration }} ago.{{ else }}No backup has been verified in more than a week of backups.{{ end }} The backups may
+            not be restorable.
           runbook_url: docs/alerts/RedisBackupUnverified.md
-      # a host that does not know of the newest one yet compares two others
+      # Ignore hosts that have not seen the newest backup, because they compare two older ones.
       - alert: RedisBackupShrunk
         expr: >-
           min by (deployment) (cistern_redis_backup_keys

@@ -1,9 +1,8 @@
-# What is in the cache, by key family. The walker of Cistern counts it; `cache_families` says what should be.
+# Key families. Cistern's periodic scan provides the metrics, and `cache_families` the expected values.
 groups:
   - name: cache
     rules:
-      # -- recorded; for a while after a failover two machines may have counted the same keys. Each shard of a cluster has its
-      # own, and `shard` is empty elsewhere.
+      # -- recording rules. After a failover, two machines may briefly report the same keys. `shard` is empty outside Redis Cluster.
       - record: family:cache_keys:max
         expr: sum by (deployment, family) (max by (deployment, shard, family) (cistern_cache_family_keys))
       - record: family:cache_bytes:max
@@ -34,12 +33,10 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the keys of {{ $labels.family }} ({{ $labels.deployment }}) never expire."
+          summary: "{{ $value | humanizePercentage }} of the keys in {{ $labels.family }} ({{ $labels.deployment }}) never expire."
           description: >-
-            The policy gives them
-            {{ range query (printf "cistern:cache_family_ttl_seconds{deployment=\"%s\",family=\"%s\"}"
-            $labels.deployment $labels.family) }}{{ .Value }} s{{ end }}.
-            They stay until they are evicted, and are as old as they like.
+            The policy's TTL is {{ range query (printf "cistern:cache_family_ttl_seconds{deployment=\"%s\",family=\"%s\"}" $labels.deployment
+            $labels.family) }}{{ .Value }} s{{ end }}. These keys can serve stale data until they are evicted.
           runbook_url: docs/alerts/CacheKeysWithoutTtl.md
       - alert: CacheKeysOverTtl
         expr: >-
@@ -48,12 +45,10 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the keys of {{ $labels.family }} ({{ $labels.deployment }}) live too long."
+          summary: "{{ $value | humanizePercentage }} of the keys in {{ $labels.family }} ({{ $labels.deployment }}) have too long a TTL."
           description: >-
-            The policy allows
-            {{ range query (printf "cistern:cache_family_ttl_seconds{deployment=\"%s\",family=\"%s\"}"
-            $labels.deployment $labels.family) }}{{ .Value }} s{{ end }}.
-            The application writes another time, or has an old .env.
+            The policy allows {{ range query (printf "cistern:cache_family_ttl_seconds{deployment=\"%s\",family=\"%s\"}" $labels.deployment
+            $labels.family) }}{{ .Value }} s{{ end }}. The application sets a different TTL or has an outdated .env file.
           runbook_url: docs/alerts/CacheKeysOverTtl.md
       - alert: CacheKeysOfNoFamily
         expr: deployment:cache_keys_unknown:ratio > on () group_left () cistern:threshold:cache_share_unknown
@@ -61,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the keys in {{ $labels.deployment }} belong to no family."
-          description: No pattern of cache_families fits them. Nobody says how long they live or what invalidates them.
+          description: They match no pattern in cache_families, so no TTL or invalidation rule applies to them.
           runbook_url: docs/alerts/CacheKeysOfNoFamily.md
       - alert: CacheWalkOld
         expr: >-
@@ -70,6 +65,6 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The keys of {{ $labels.deployment }} have not been counted for long, or never.
-          description: The figures of its families are old. The walker runs by a timer on the machines of the deployment.
+          summary: The key scan of {{ $labels.deployment }} is overdue.
+          description: The key family metrics are stale or missing. A timer on the deployment's machines runs the scan.
           runbook_url: docs/alerts/CacheWalkOld.md

@@ -1,10 +1,9 @@
-# Backups of Citus. Each node reports its own: what the repository has of it, as of its last run, and how that run ended. Restore points
-# are those of the whole cluster, which the coordinator reports.
+# Citus backups. Each node reports its own backups and the result of its last run. The coordinator reports the cluster's restore points.
 groups:
   - name: citus_backup
     rules:
-      # -- is there one?
-      # A copy takes its time, hence the quarter of an hour. The first one is taken within an hour.
+      # -- availability
+      # 15 minutes are allowed for the backup itself. The first backup starts within an hour.
       - alert: CitusBackupOld
         expr: >-
           time() - cistern_citus_backup_timestamp_seconds
@@ -15,12 +14,12 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The newest backup of {{ $labels.deployment }}{{ with $labels.instance }} on {{ . }}{{ end }} is old, or there is none.
+          summary: The newest backup of {{ $labels.deployment }}{{ with $labels.instance }} on {{ . }}{{ end }} is overdue or missing.
           description: >-
-            {{ if $value }}It is {{ $value | humanizeDuration }} old. A restore has to replay all WAL since, if that was archived.
-            {{- else }}There has been none for a day. Without one of each node the cluster cannot be restored.{{ end }}
+            {{ if $value }}It is {{ $value | humanizeDuration }} old. A restore must replay all later WAL, if it was archived.{{ else }}No
+            backup has been reported for a day. Restoring the cluster requires a backup of every node.{{ end }}
           runbook_url: docs/alerts/CitusBackupOld.md
-      # one that cannot reach the repository has an alert of its own
+      # An unreachable repository has its own alert.
       - alert: CitusBackupFailed
         expr: cistern_citus_backup_run_success == 0 and cistern_citus_backup_repository_reachable == 1
         for: 10m
@@ -28,22 +27,21 @@ groups:
         annotations:
           summary: The last backup of {{ $labels.deployment }} on {{ $labels.instance }} failed.
           description: >-
-            {{ range query (printf "time() - cistern_citus_backup_timestamp_seconds{deployment=\"%s\", instance=\"%s\"}"
-            $labels.deployment $labels.instance) }}The newest one of this node is {{ .Value | humanizeDuration }} old.
-            {{- else }}This node has none yet.{{ end }}
+            {{ range query (printf "time() - cistern_citus_backup_timestamp_seconds{deployment=\"%s\", instance=\"%s\"}" $labels.deployment
+            $labels.instance) }}The node's newest backup is {{ .Value | humanizeDuration }} old.{{ else }}The node has no backup yet.{{ end }}
           runbook_url: docs/alerts/CitusBackupFailed.md
       - alert: CitusBackupRepositoryUnreachable
         expr: cistern_citus_backup_repository_reachable == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The machine of {{ $labels.instance }} does not reach the repository of the backups of {{ $labels.deployment }}.
-          description: Its last run could put nothing there. WAL waits on its disk meanwhile.
+          summary: "{{ $labels.instance }} cannot reach the backup repository of {{ $labels.deployment }}."
+          description: Its last run could not store anything. WAL accumulates on the node's disk.
           runbook_url: docs/alerts/CitusBackupRepositoryUnreachable.md
 
-      # -- does it lead to now?
-      # A check looks once an hour. One that fails may have met a short outage, which nobody has to get up for; two in a row have not.
-      # What waits is known at once. A node has one alert for both: `instance` is all that they have in common.
+      # -- WAL archiving and restore points
+      # The check runs hourly. A single failure may be a short outage, so two in a row are required. A WAL backlog is detected immediately. Grouping
+      # by `instance`, the only common label, yields one alert per node.
       - alert: CitusArchiveFailing
         expr: >-
           group by (instance) (max_over_time(cistern_citus_backup_check_success[65m]) == 0)
@@ -51,14 +49,13 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The WAL of {{ $labels.instance }} does not get into the repository of its backups.
+          summary: WAL archiving is failing on {{ $labels.instance }}.
           description: >-
-            {{ range query (printf "citus_archive_waiting_seconds{instance=\"%s\"} > 0" $labels.instance) }}The oldest waits for
-            {{ .Value | humanizeDuration }}.{{ else }}Its checks do not find it there.{{ end }}
-            What changes now cannot be restored, and the disk fills until PostgreSQL stops.
+            {{ range query (printf "citus_archive_waiting_seconds{instance=\"%s\"} > 0" $labels.instance) }}The oldest segment has waited
+            {{ .Value | humanizeDuration }}.{{ else }}The archive checks are failing.{{ end }} New changes cannot be restored, and the disk
+            fills until PostgreSQL stops.
           runbook_url: docs/alerts/CitusArchiveFailing.md
-      # Nodes may take a quarter of an hour to archive what a point needs. One that was never made is counted from when it was first
-      # heard of.
+      # Nodes may need 15 minutes to archive the WAL for a restore point. Without any restore point, count from the first report.
       - alert: CitusRestorePointOld
         expr: >-
           time() - (cistern_citus_backup_point_timestamp_seconds > 0)
@@ -67,22 +64,22 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The newest restore point of {{ $labels.deployment }} is old, or there is none.
+          summary: The newest restore point of {{ $labels.deployment }} is overdue or missing.
           description: >-
-            {{ if $value }}It is {{ $value | humanizeDuration }} old. What all nodes have written since is lost with one of them.
-            {{- else }}There has been none for a day. Without one no backup can be restored.{{ end }}
+            {{ if $value }}It is {{ $value | humanizeDuration }} old. If a node is lost, later changes on all nodes are lost.{{ else }}No
+            restore point has been reported for a day. Backups cannot be restored without one.{{ end }}
           runbook_url: docs/alerts/CitusRestorePointOld.md
 
-      # -- is it any good?
+      # -- integrity
       - alert: CitusBackupVerificationFailed
         expr: cistern_citus_backup_verify_success == 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The backup of {{ $labels.deployment }} could not be verified on {{ $labels.instance }}.
-          description: It could not be restored, or it lacks shards of this node. Without one of each node the cluster cannot be restored.
+          summary: Verification of the backup of {{ $labels.deployment }} failed on {{ $labels.instance }}.
+          description: The test restore failed or lacks shards. Restoring the cluster requires a valid backup of every node.
           runbook_url: docs/alerts/CitusBackupVerificationFailed.md
-      # One that was never verified is counted from when it was first heard of: a weekly verification comes within eight days.
+      # Without any verification, count from the first report. A weekly verification runs within eight days.
       - alert: CitusBackupUnverified
         expr: >-
           time() - (cistern_citus_backup_verified_timestamp_seconds > 0)
@@ -93,10 +90,10 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: No backup of {{ $labels.deployment }} on {{ $labels.instance }} has been verified for long, or ever.
+          summary: Backup verification for {{ $labels.deployment }} on {{ $labels.instance }} is overdue.
           description: >-
-            {{ if $value }}The last time was {{ $value | humanizeDuration }} ago.
-            {{- else }}There have been backups for more than a week.{{ end }} Nobody knows whether they can be restored.
+            {{ if $value }}The last verification was {{ $value | humanizeDuration }} ago.{{ else }}No backup has been verified in more than a
+            week of backups.{{ end }} The backups may not be restorable.
           runbook_url: docs/alerts/CitusBackupUnverified.md
       - alert: CitusBackupShrunk
         expr: >-
@@ -108,7 +105,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The newest backup of {{ $labels.deployment }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} of the bytes of
-            an earlier one.
+            The newest backup of {{ $labels.deployment }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} of the size of an
+            earlier one.
           description: Rows were deleted, or shards have moved to another node. After a deletion, backups stop expiring until you restore or confirm it.
           runbook_url: docs/alerts/CitusBackupShrunk.md

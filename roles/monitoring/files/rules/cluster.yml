@@ -1,8 +1,8 @@
-# Redis Cluster: deployments whose keys are divided among shards. What the inventory wants is in cistern:redis_*.
+# Redis Cluster. The cistern:redis_* series contain the expected values from the inventory.
 groups:
   - name: cluster
     rules:
-      # -- recorded. A node that is cut off sees fewer than there are, and says so: those that serve are counted, if any does.
+      # -- recording rules. An isolated node reports too few slots, so prefer nodes whose cluster state is ok.
       - record: deployment:redis_slots_served:min
         expr: >-
           min by (deployment) (redis_cluster_slots_ok{job="redis"} and redis_cluster_state{job="redis"} == 1)
@@ -12,30 +12,30 @@ groups:
       - record: deployment:redis_cluster_ok:bool
         expr: max by (deployment) (redis_cluster_state{job="redis"})
 
-      # -- is it there?
+      # -- availability
       - alert: RedisClusterDown
         expr: deployment:redis_cluster_ok:bool == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.deployment }} refuses all clients (CLUSTERDOWN)."
-          description: No majority of its primaries reaches each other, or slots are missing and it serves only all of them.
+          summary: "{{ $labels.deployment }} rejects all requests (CLUSTERDOWN)."
+          description: A majority of the primaries is unreachable, or slots are unserved and cluster-require-full-coverage is enabled.
           runbook_url: docs/alerts/RedisClusterDown.md
       - alert: RedisClusterNodeCutOff
         expr: redis_cluster_state{job="redis"} == 0 and on (deployment) deployment:redis_cluster_ok:bool == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The node {{ $labels.instance }} of {{ $labels.deployment }} refuses its clients (CLUSTERDOWN).
-          description: It does not reach most of the primaries, and others serve without it.
+          summary: Node {{ $labels.instance }} of {{ $labels.deployment }} rejects requests (CLUSTERDOWN).
+          description: It cannot reach a majority of the primaries. Other nodes still serve requests.
           runbook_url: docs/alerts/RedisClusterNodeCutOff.md
       - alert: RedisSlotsUnserved
         expr: 16384 - deployment:redis_slots_served:min > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Nobody serves {{ $value }} of the 16384 slots of {{ $labels.deployment }}.
-          description: A primary is gone, and no replica has taken over. Clients do not get the keys of these slots.
+          summary: "{{ $value }} of the 16384 slots of {{ $labels.deployment }} are not served."
+          description: A primary is down and no replica has been promoted. Requests for keys in these slots fail.
           runbook_url: docs/alerts/RedisSlotsUnserved.md
       - alert: RedisShardReplicasMissing
         expr: >-
@@ -44,14 +44,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The primary {{ $labels.instance }} of {{ $labels.deployment }} lacks {{ $value }} replicas.
-          description: Without any, the loss of its machine is that of its keys, and of its part of the service.
+          summary: Primary {{ $labels.instance }} of {{ $labels.deployment }} is missing {{ $value }} replicas.
+          description: If a primary without replicas fails, its keys become unavailable and may be lost.
           runbook_url: docs/alerts/RedisShardReplicasMissing.md
       - alert: RedisClusterStranger
         expr: deployment:redis_nodes_known:max - on (deployment) cistern:redis_nodes > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.deployment }} has {{ $value }} nodes more than the inventory."
-          description: The bus between the nodes has no password. Who reaches it can join, and take slots with all that clients write there.
+          summary: "{{ $labels.deployment }} has {{ $value }} more nodes than the inventory."
+          description: The cluster bus has no password. Any host that reaches it can join, claim slots and receive client writes.
           runbook_url: docs/alerts/RedisClusterStranger.md

@@ -1,8 +1,8 @@
-# Deployments of Redis: who is primary, who follows, and the Sentinels. What the inventory wants is in cistern:redis_*.
+# Redis primaries, replicas and Sentinels. The cistern:redis_* series contain the expected values from the inventory.
 groups:
   - name: deployment
     rules:
-      # -- recorded
+      # -- recording rules
       - record: instance:redis_primary:bool
         expr: >-
           group by (deployment, instance) (redis_instance_info{job="redis", role="master"})
@@ -13,14 +13,14 @@ groups:
         expr: >-
           max by (deployment)
           (redis_connected_slaves{job="redis"} * on (deployment, instance) instance:redis_primary:bool)
-      # those that min-replicas-to-write counts
+      # Replicas that count towards min-replicas-to-write.
       - record: deployment:redis_good_replicas:count
         expr: >-
           count by (deployment) (
             redis_connected_slave_lag_seconds{job="redis", slave_state="online"}
             <= on (deployment) group_left () cistern:redis_max_lag_seconds)
           or 0 * deployment:redis_primaries:count
-      # in bytes: a replica that has not answered for repl-timeout seconds is none any more
+      # Lag is measured in bytes, because the primary disconnects a replica after repl-timeout seconds.
       - record: replica:redis_lag:bytes
         expr: >-
           redis_master_repl_offset{job="redis"}
@@ -63,8 +63,8 @@ groups:
         annotations:
           summary: "{{ $labels.deployment }} has {{ $value }} primaries."
           description: >-
-            They are{{ range query (printf "instance:redis_primary:bool{deployment=\"%s\"} == 1" $labels.deployment) }}
-            {{ .Labels.instance }}{{ end }}. What the wrong one takes is lost when it becomes a replica.
+            Split brain. The primaries are{{ range query (printf "instance:redis_primary:bool{deployment=\"%s\"} == 1" $labels.deployment) }}
+            {{ .Labels.instance }}{{ end }}. Writes to the wrong one are lost when it becomes a replica.
           runbook_url: docs/alerts/RedisTwoPrimaries.md
       - alert: RedisFailover
         expr: >-
@@ -72,10 +72,10 @@ groups:
           and on (deployment) cistern:redis_replicas > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.deployment }} has another primary than 15 minutes ago."
+          summary: The primary of {{ $labels.deployment }} changed in the last 15 minutes.
           description: >-
-            Now it is{{ range query (printf "instance:redis_primary:bool{deployment=\"%s\"} == 1" $labels.deployment) }}
-            {{ .Labels.instance }}{{ end }}. If nobody has asked for it, the former one was gone for a while.
+            The primary is now{{ range query (printf "instance:redis_primary:bool{deployment=\"%s\"} == 1" $labels.deployment) }}
+            {{ .Labels.instance }}{{ end }}. Unless this was a planned switchover, the previous primary was unavailable.
           runbook_url: docs/alerts/RedisFailover.md
 
       # -- replicas
@@ -84,8 +84,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: The replica {{ $labels.instance }} ({{ $labels.deployment }}) has no link to its primary.
-          description: It follows {{ $labels.master_host }}:{{ $labels.master_port }}, and its data grows old.
+          summary: Replica {{ $labels.instance }} ({{ $labels.deployment }}) is disconnected from its primary.
+          description: Its primary is {{ $labels.master_host }}:{{ $labels.master_port }}. The replica's data is becoming stale.
           runbook_url: docs/alerts/RedisReplicationLinkDown.md
       - alert: RedisReplicaLag
         expr: replica:redis_lag:bytes > on () group_left () cistern:threshold:replica_lag_bytes
@@ -93,15 +93,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The replica {{ $labels.slave_ip }}:{{ $labels.slave_port }} of {{ $labels.deployment }} is {{ $value | humanize1024 }}B behind.
-          description: Its primary {{ $labels.instance }} writes faster than it follows. A failover to it would lose these writes.
+          description: Replication from the primary {{ $labels.instance }} is lagging. A failover to this replica would lose writes.
           runbook_url: docs/alerts/RedisReplicaLag.md
       - alert: RedisReplicasMissing
         expr: cistern:redis_replicas - on (deployment) deployment:redis_replicas:count > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.deployment }} lacks {{ $value }} replicas."
-          description: The inventory has more than the primary knows. Fewer can take over.
+          summary: "{{ $labels.deployment }} is missing {{ $value }} replicas."
+          description: Fewer replicas are connected than the inventory declares. Redundancy is reduced.
           runbook_url: docs/alerts/RedisReplicasMissing.md
       - alert: RedisWritesRefused
         expr: >-
@@ -114,7 +114,7 @@ groups:
           description: This is fewer than min-replicas-to-write. Clients get NOREPLICAS.
           runbook_url: docs/alerts/RedisWritesRefused.md
 
-      # -- Sentinels. An exporter before 1.44, as that of Ubuntu 22.04, does not ask for the quorum: there it is a majority.
+      # -- Sentinels. Exporters before 1.44, as on Ubuntu 22.04, do not run CKQUORUM. For them, a majority is assumed to be the quorum.
       - alert: RedisSentinelDown
         expr: >-
           redis_up{job="sentinel"} == 0
@@ -122,8 +122,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: The Sentinel on {{ $labels.instance }} does not answer.
-          description: The others still decide, as long as they are a majority.
+          summary: The Sentinel on {{ $labels.instance }} is down.
+          description: Failover still works while a majority of the Sentinels is available.
           runbook_url: docs/alerts/RedisSentinelDown.md
       - alert: RedisSentinelQuorumLost
         expr: >-
@@ -135,24 +135,24 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No Sentinel of {{ $labels.deployment }} reaches a quorum.
-          description: If its primary fails now, nobody takes over.
+          summary: The Sentinels of {{ $labels.deployment }} have no quorum.
+          description: Automatic failover is not possible.
           runbook_url: docs/alerts/RedisSentinelQuorumLost.md
       - alert: RedisSentinelsMissing
         expr: cistern:redis_sentinels - on (deployment) deployment:redis_sentinels:min > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A Sentinel of {{ $labels.deployment }} lacks {{ $value }} others.
-          description: The inventory has more Sentinels than it reaches. One more that is lost may cost the quorum.
+          summary: A Sentinel of {{ $labels.deployment }} cannot reach {{ $value }} other Sentinels.
+          description: It sees fewer Sentinels than the inventory declares. Another failure may break the quorum.
           runbook_url: docs/alerts/RedisSentinelsMissing.md
       - alert: RedisSentinelsDisagree
         expr: deployment:redis_sentinel_opinions:count > 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The Sentinels of {{ $labels.deployment }} name {{ $value }} primaries.
-          description: Clients are sent to different servers, depending on the Sentinel that they ask.
+          summary: The Sentinels of {{ $labels.deployment }} report {{ $value }} different primaries.
+          description: Clients connect to different servers, depending on which Sentinel they query.
           runbook_url: docs/alerts/RedisSentinelsDisagree.md
       - alert: RedisSentinelPrimaryDown
         expr: >-
@@ -170,5 +170,5 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The Sentinel on {{ $labels.instance }} is in TILT mode.
-          description: Its clock jumped or its machine stood still. It watches and takes part in no failover.
+          description: Its clock jumped or the process stalled. It keeps monitoring but does not take part in failovers.
           runbook_url: docs/alerts/RedisSentinelTilt.md

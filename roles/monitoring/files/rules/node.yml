@@ -2,7 +2,7 @@
 groups:
   - name: node
     rules:
-      # -- recorded; a device that is mounted twice counts once
+      # -- recording rules. A device that is mounted twice counts once.
       - record: device:node_disk_free:ratio
         expr: >-
           min by (instance, device) (
@@ -19,33 +19,33 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The machine of {{ $labels.instance }} does not answer.
-          description: Prometheus does not reach its node exporter. The machine, its network or the exporter is down.
+          summary: Host {{ $labels.instance }} is unreachable.
+          description: Prometheus cannot scrape the node exporter. The machine, its network or the exporter is down.
           runbook_url: docs/alerts/NodeDown.md
       - alert: NodeRebooted
         expr: time() - node_boot_time_seconds{job="node"} < 900
         labels: {severity: info}
         annotations:
-          summary: The machine of {{ $labels.instance }} was started {{ $value | humanizeDuration }} ago.
-          description: Redis, Sentinel and PostgreSQL start with it. A former primary comes back as a replica.
+          summary: Host {{ $labels.instance }} booted {{ $value | humanizeDuration }} ago.
+          description: Redis, Sentinel and PostgreSQL start automatically. After a failover, the previous primary rejoins as a replica.
           runbook_url: docs/alerts/NodeRebooted.md
       - alert: NodeDiskLow
         expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_free_share
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.device }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} free."
-          description: Snapshots, append-only files, WAL and logs are written to disk.
+          summary: "{{ $labels.device }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free."
+          description: Snapshots, append-only files, WAL and logs need disk space.
           runbook_url: docs/alerts/NodeDiskLow.md
       - alert: NodeDiskFull
         expr: device:node_disk_free:ratio < on () group_left () cistern:threshold:disk_critical_share
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.device }} of {{ $labels.instance }} has only {{ $value | humanizePercentage }} free."
-          description: When it is full, snapshots fail, Redis refuses writes, and PostgreSQL stops.
+          summary: "{{ $labels.device }} on {{ $labels.instance }} has only {{ $value | humanizePercentage }} free."
+          description: When the disk is full, snapshots fail, Redis rejects writes, and PostgreSQL stops.
           runbook_url: docs/alerts/NodeDiskFull.md
-      # a line through a few minutes leads anywhere: it must have been there 6 hours ago
+      # Require 6 hours of history, because extrapolating from a few minutes is unreliable.
       - alert: NodeDiskFilling
         expr: >-
           predict_linear(device:node_disk_free:ratio[6h], 86400) < 0
@@ -54,39 +54,39 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.device }} of {{ $labels.instance }} will be full within a day."
-          description: It shrinks as fast as it did in the last 6 hours. Something grows without an end.
+          summary: "{{ $labels.device }} on {{ $labels.instance }} will be full within a day."
+          description: The prediction is based on the growth in the last 6 hours.
           runbook_url: docs/alerts/NodeDiskFilling.md
       - alert: NodeMemoryLow
         expr: instance:node_memory_available:ratio < on () group_left () cistern:threshold:memory_available_share
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The machine of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its memory left.
-          description: A snapshot may need as much again as Redis uses. Without it the kernel kills the largest process.
+          summary: Host {{ $labels.instance }} has {{ $value | humanizePercentage }} of its memory available.
+          description: A snapshot can double the memory that Redis uses. If memory runs out, the kernel kills the largest process.
           runbook_url: docs/alerts/NodeMemoryLow.md
       - alert: NodeOomKill
         expr: increase(node_vmstat_oom_kill{job="node"}[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: The kernel of {{ $labels.instance }} has killed a process for want of memory.
-          description: The largest one is taken first, and on these machines that is the database or the cache.
+          summary: The OOM killer terminated a process on {{ $labels.instance }}.
+          description: It usually selects the largest process, which is likely to be Redis or PostgreSQL.
           runbook_url: docs/alerts/NodeOomKill.md
       - alert: NodeClockSkew
         expr: abs(node_timex_offset_seconds{job="node"}) > on () group_left () cistern:threshold:clock_offset_seconds
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off.
-          description: Times to live, certificates and the order of events in the logs depend on it.
+          summary: The clock on {{ $labels.instance }} is off by {{ $value | humanizeDuration }}.
+          description: Key expiry, certificate validation and log timestamps depend on the clock.
           runbook_url: docs/alerts/NodeClockSkew.md
       - alert: NodeClockUnsynchronised
         expr: node_timex_sync_status{job="node"} == 0 and node_timex_maxerror_seconds{job="node"} >= 16
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Nobody sets the clock of {{ $labels.instance }}.
-          description: No time service has set it for so long that the kernel calls it unsynchronised.
+          summary: The clock on {{ $labels.instance }} is not synchronized.
+          description: The kernel reports that no NTP service has adjusted the clock recently.
           runbook_url: docs/alerts/NodeClockUnsynchronised.md
       - alert: NodeCertificateEnds
         expr: >-
@@ -94,8 +94,8 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: The certificate {{ $labels.path }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
-          description: From then on no client and no other server connects to the server that shows it.
+          summary: The certificate {{ $labels.path }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+          description: After it expires, TLS connections from clients and other servers fail.
           runbook_url: docs/alerts/NodeCertificateEnds.md
       - alert: NodeUnitFailed
         expr: >-
@@ -104,13 +104,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The unit {{ $labels.name }} on {{ $labels.instance }} has failed.
-          description: systemd has given up on it, or its last run ended with an error.
+          description: systemd has stopped restarting it, or its last run ended with an error.
           runbook_url: docs/alerts/NodeUnitFailed.md
       - alert: NodeTextfileBroken
         expr: node_textfile_scrape_error{job="node"} == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The node exporter on {{ $labels.instance }} cannot read a textfile.
-          description: The figures of the key families come this way, and now they may be missing.
+          summary: The node exporter on {{ $labels.instance }} cannot read a metrics file.
+          description: Cache, backup and certificate metrics use the textfile collector and may be missing.
           runbook_url: docs/alerts/NodeTextfileBroken.md

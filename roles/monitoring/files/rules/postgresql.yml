@@ -1,8 +1,8 @@
-# PostgreSQL and the nodes of Citus.
+# PostgreSQL and Citus nodes.
 groups:
   - name: postgresql
     rules:
-      # -- recorded
+      # -- recording rules
       - record: instance:postgresql_connections_share:ratio
         expr: >-
           sum by (deployment, instance) (pg_stat_activity_count{job="postgresql"})
@@ -22,8 +22,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: PostgreSQL on {{ $labels.instance }} does not answer.
-          description: If it is the coordinator, nothing answers; if it is a worker, every query that needs one of its shards fails.
+          summary: PostgreSQL on {{ $labels.instance }} is down.
+          description: If it is the coordinator, all queries fail. If it is a worker, queries that need its shards fail.
           runbook_url: docs/alerts/PostgresqlDown.md
       - alert: PostgresqlReadOnly
         expr: citus_local_read_only{job="postgresql"} == 1
@@ -40,16 +40,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Nothing, or not all, is known of PostgreSQL on {{ $labels.instance }}.
-          description: Prometheus does not reach the exporter, or one of the exporter's queries fails. Other alerts may be silent.
+          summary: Scraping PostgreSQL on {{ $labels.instance }} failed.
+          description: Prometheus cannot reach the exporter, or an exporter query fails. Other alerts may not fire.
           runbook_url: docs/alerts/PostgresqlExporterBlind.md
       - alert: PostgresqlConnectionsNearLimit
         expr: instance:postgresql_connections_share:ratio > on () group_left () cistern:threshold:connections_share
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: PostgreSQL on {{ $labels.instance }} has {{ $value | humanizePercentage }} of its connections taken.
-          description: At 100% of max_connections new ones are refused. Citus opens several on each worker for one query.
+          summary: PostgreSQL on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of max_connections.
+          description: At the limit, new connections are rejected. One Citus query can open several connections to each worker.
           runbook_url: docs/alerts/PostgresqlConnectionsNearLimit.md
       - alert: PostgresqlLongTransaction
         expr: >-
@@ -59,7 +59,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A transaction in {{ $labels.datname }} on {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
-          description: It keeps its locks, and no dead row is removed that it may still see.
+          description: It holds its locks and prevents VACUUM from removing dead rows.
           runbook_url: docs/alerts/PostgresqlLongTransaction.md
       - alert: PostgresqlSlotKeepsWal
         expr: >-
@@ -68,8 +68,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The slot {{ $labels.slot_name }} on {{ $labels.instance }} keeps {{ $value | humanize1024 }}B of WAL.
-          description: Who should read it is slow or gone. The disk fills until PostgreSQL stops.
+          summary: Replication slot {{ $labels.slot_name }} on {{ $labels.instance }} retains {{ $value | humanize1024 }}B of WAL.
+          description: Its consumer is slow or gone. The disk fills until PostgreSQL stops.
           runbook_url: docs/alerts/PostgresqlSlotKeepsWal.md
       - alert: CitusShardsMissing
         # An exporter that is down on a running machine is no evidence of missing shards.
@@ -95,8 +95,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The node {{ $labels.node }} of {{ $labels.deployment }} has old metadata.
-          description: It cannot answer queries of clients, and changes of the schema wait for it.
+          summary: The metadata on node {{ $labels.node }} of {{ $labels.deployment }} is out of sync.
+          description: The node cannot serve client queries, and schema changes are blocked.
           runbook_url: docs/alerts/CitusMetadataNotSynced.md
       - alert: CitusUnseen
         expr: >-
@@ -105,6 +105,6 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Nobody tells which nodes {{ $labels.deployment }} has.
-          description: The exporter on the coordinator does not read pg_dist_node, or the coordinator is down.
+          summary: Citus node metrics for {{ $labels.deployment }} are missing.
+          description: The coordinator is down, or its exporter cannot read pg_dist_node.
           runbook_url: docs/alerts/CitusUnseen.md

@@ -1,9 +1,9 @@
-# Instances of Redis, each by itself. Thresholds are series, cistern:threshold:<name>, from `monitoring_thresholds`.
+# Individual Redis instances. The cistern:threshold:<name> series come from `monitoring_thresholds`.
 groups:
   - name: redis
     rules:
-      # -- recorded: by instance, then by deployment
-      # the server counts PTTL and TYPE as lookups that hit, and the walk of the key families asks both of every key
+      # -- recording rules
+      # Subtract PTTL and TYPE: the key scan calls both for every key, and the server counts them as hits.
       - record: instance:redis_hits:rate5m
         expr: >-
           clamp_min(
@@ -20,7 +20,7 @@ groups:
         expr: >-
           sum by (deployment) (instance:redis_hits:rate5m)
           / (deployment:redis_lookups:rate5m > 0)
-      # maxmemory is 0 where there is no limit, and then there is no share
+      # No ratio is recorded if maxmemory is 0 (unlimited).
       - record: instance:redis_memory_share:ratio
         expr: redis_memory_used_bytes{job="redis"} / (redis_memory_max_bytes{job="redis"} > 0)
       - record: deployment:redis_memory_share:ratio
@@ -33,7 +33,7 @@ groups:
         expr: rate(redis_commands_processed_total{job="redis"}[5m])
       - record: deployment:redis_commands:rate5m
         expr: sum by (deployment) (instance:redis_commands:rate5m)
-      # the mean time of a command in the server, without the network and the queue
+      # Mean execution time in the server, excluding network and queueing time.
       - record: instance:redis_latency:seconds5m
         expr: >-
           sum by (deployment, instance) (rate(redis_commands_duration_seconds_total{job="redis"}[5m]))
@@ -42,7 +42,7 @@ groups:
         expr: >-
           sum by (deployment) (rate(redis_commands_duration_seconds_total{job="redis"}[5m]))
           / (sum by (deployment) (rate(redis_commands_total{job="redis"}[5m])) > 0)
-      # what the server says where the exporter is new enough, else what the inventory says
+      # Older exporters do not report maxclients, so fall back to the inventory's value.
       - record: instance:redis_max_clients:max
         expr: >-
           max by (deployment, instance) (redis_max_clients{job="redis"})
@@ -53,7 +53,7 @@ groups:
       - record: deployment:redis_connections:sum
         expr: sum by (deployment) (redis_connected_clients{job="redis"})
 
-      # -- is it there?
+      # -- availability
       - alert: RedisInstanceDown
         expr: >-
           redis_up{job="redis"} == 0
@@ -71,17 +71,17 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Nothing is known of {{ $labels.instance }} (job {{ $labels.job }}).
+          summary: Scraping {{ $labels.instance }} (job {{ $labels.job }}) failed.
           description: >-
-            {{ with $labels.err }}The exporter may not look: {{ . }}.{{ else }}Prometheus does not reach the exporter.{{ end }}
-            Other alerts on this instance are silent.
+            {{ with $labels.err }}The exporter was denied access: {{ . }}.{{ else }}Prometheus cannot reach the exporter.{{ end }} Other alerts
+            for this instance cannot fire.
           runbook_url: docs/alerts/RedisExporterBlind.md
       - alert: RedisRestarting
         expr: resets(redis_uptime_in_seconds{job="redis"}[30m]) > 1
         labels: {severity: warning}
         annotations:
           summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) was restarted {{ $value }} times in 30 minutes.
-          description: One restart is a run or a reboot; several are a crash that systemd answers with a start.
+          description: Repeated restarts usually mean that the server crashes and systemd restarts it.
           runbook_url: docs/alerts/RedisRestarting.md
 
       # -- memory
@@ -106,7 +106,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) uses {{ $value | humanizePercentage }} of maxmemory.
-          description: Its policy is noeviction. At 100% it refuses every write with OOM.
+          description: The policy is noeviction, so writes fail with OOM at the limit.
           runbook_url: docs/alerts/RedisMemoryNearLimit.md
       - alert: RedisCacheFull
         expr: >-
@@ -116,15 +116,15 @@ groups:
         labels: {severity: info}
         annotations:
           summary: The cache on {{ $labels.instance }} ({{ $labels.deployment }}) is {{ $value | humanizePercentage }} full.
-          description: From 100% on each new key drops an old one. Whether this hurts is told by RedisEvictions and RedisHitRateLow.
+          description: At the limit, new keys evict old ones. RedisEvictions and RedisHitRateLow fire if this affects performance.
           runbook_url: docs/alerts/RedisCacheFull.md
       - alert: RedisEvictions
         expr: instance:redis_evictions:rate5m > on () group_left () cistern:threshold:evictions
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) drops {{ $value | humanize }} keys a second.
-          description: It is at maxmemory, and keys go before their time.
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) evicts {{ $value | humanize }} keys per second.
+          description: It has reached maxmemory and removes keys before they expire.
           runbook_url: docs/alerts/RedisEvictions.md
       - alert: RedisHitRateLow
         expr: >-
@@ -133,8 +133,8 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Only {{ $value | humanizePercentage }} of the lookups in {{ $labels.deployment }} find their key.
-          description: Each of the others goes to the database behind the cache.
+          summary: The hit rate of {{ $labels.deployment }} is only {{ $value | humanizePercentage }}.
+          description: Each miss adds load to the database behind the cache.
           runbook_url: docs/alerts/RedisHitRateLow.md
 
       # -- clients
@@ -142,35 +142,35 @@ groups:
         expr: increase(redis_rejected_connections_total{job="redis"}[5m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) has turned clients away.
-          description: About {{ $value | humanize }} connections in 5 minutes were refused, since maxclients was reached.
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) has rejected connections.
+          description: About {{ $value | humanize }} connections were rejected in 5 minutes because maxclients was reached.
           runbook_url: docs/alerts/RedisRejectedConnections.md
       - alert: RedisConnectionsNearLimit
         expr: instance:redis_connections_share:ratio > on () group_left () cistern:threshold:connections_share
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) has {{ $value | humanizePercentage }} of its connections taken.
-          description: At 100% of maxclients new clients are turned away.
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) uses {{ $value | humanizePercentage }} of maxclients.
+          description: At the limit, new connections are rejected.
           runbook_url: docs/alerts/RedisConnectionsNearLimit.md
       - alert: RedisLatencyHigh
         expr: instance:redis_latency:seconds5m > on () group_left () cistern:threshold:latency_seconds
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: A command takes {{ $value | humanizeDuration }} on {{ $labels.instance }} ({{ $labels.deployment }}).
-          description: This is the mean in the server alone. Redis runs one command at a time, so that all clients wait.
+          summary: Mean command latency on {{ $labels.instance }} ({{ $labels.deployment }}) is {{ $value | humanizeDuration }}.
+          description: This excludes network time. Redis runs one command at a time, so slow commands delay all clients.
           runbook_url: docs/alerts/RedisLatencyHigh.md
       - alert: RedisSlowCommands
         expr: delta(redis_slowlog_last_id{job="redis"}[10m]) > on () group_left () cistern:threshold:slow_commands
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) has {{ $value | humanize }} slow commands in 10 minutes.
-          description: Each took longer than slowlog-log-slower-than, and held up every client meanwhile.
+          summary: Redis on {{ $labels.instance }} ({{ $labels.deployment }}) logged {{ $value | humanize }} slow commands in 10 minutes.
+          description: Each exceeded slowlog-log-slower-than and blocked all other clients.
           runbook_url: docs/alerts/RedisSlowCommands.md
 
-      # -- what is on disk
+      # -- persistence
       - alert: RedisSnapshotFailed
         expr: >-
           redis_rdb_last_bgsave_status{job="redis"} == 0
@@ -191,7 +191,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The last snapshot of {{ $labels.instance }} ({{ $labels.deployment }}) is {{ $value | humanizeDuration }} old.
-          description: Keys have changed since, and its save points should have made one.
+          description: Keys have changed since then, and the save settings should have triggered a snapshot.
           runbook_url: docs/alerts/RedisSnapshotOld.md
       - alert: RedisAofFailing
         expr: >-
@@ -215,12 +215,12 @@ groups:
           summary: Persistence is failing on {{ $labels.instance }} ({{ $labels.deployment }}).
           description: An AOF rewrite failed, or a replica cannot save its data. This does not block writes to the primary.
           runbook_url: docs/alerts/RedisPersistenceDegraded.md
-      # one for a machine: its instances and its Sentinel run one program
+      # One alert per machine, because its instances and Sentinel share the executable.
       - alert: RedisHoles
         expr: count by (instance) (cistern_redis_hole{job="node"} == 1)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "The Redis of the machine of {{ $labels.instance }} has known holes: {{ $value }}."
-          description: An upgrade closes them, once the servers have restarted for it.
+          summary: Redis on {{ $labels.instance }} has {{ $value }} known vulnerabilities.
+          description: Upgrade the package and restart the servers.
           runbook_url: docs/alerts/RedisHoles.md

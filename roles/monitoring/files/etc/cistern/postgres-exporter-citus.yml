@@ -1,5 +1,5 @@
-# Written by Cistern: what Citus says of its nodes, and what waits for the archive, beside the metrics that the exporter of PostgreSQL
-# knows. Every node has these queries; that of group 0, the coordinator, alone answers for all nodes.
+# Written by Cistern. Additional PostgreSQL exporter queries for Citus metadata and WAL archiving. Every node runs them, but only the coordinator
+# (group 0) returns the cluster-wide rows.
 citus_node:
   query: >-
     SELECT nodename AS node, nodeport::text AS port, isactive::int AS active, metadatasynced::int AS metadata_synced,
@@ -9,8 +9,8 @@ citus_node:
     - node: {usage: LABEL, description: Address of the node}
     - port: {usage: LABEL, description: Port of the node}
     - active: {usage: GAUGE, description: Whether queries are sent to the node}
-    - metadata_synced: {usage: GAUGE, description: Whether the node knows what the coordinator knows}
-    - should_have_shards: {usage: GAUGE, description: Whether shards may lie on the node}
+    - metadata_synced: {usage: GAUGE, description: Whether the node's metadata is in sync with the coordinator}
+    - should_have_shards: {usage: GAUGE, description: Whether shards may be placed on the node}
 citus_placement:
   query: >-
     SELECT n.nodename AS node, count(p.shardid) AS shards FROM pg_dist_node n
@@ -18,7 +18,7 @@ citus_placement:
     AND (SELECT groupid FROM pg_dist_local_group) = 0 GROUP BY n.nodename
   metrics:
     - node: {usage: LABEL, description: Address of the node}
-    - shards: {usage: GAUGE, description: Shards that lie on the node}
+    - shards: {usage: GAUGE, description: Shards placed on the node}
 citus_local:
   # Citus hides shard tables in pg_class, but not their row types.
   query: >-
@@ -28,10 +28,10 @@ citus_local:
     - shards: {usage: GAUGE, description: Shard tables that exist on this node}
     - read_only: {usage: GAUGE, description: Whether this node rejects writes}
 citus_archive:
-  # greatest() passes over the age of no file
+  # greatest() ignores the NULL age if no file is waiting.
   query: >-
     SELECT greatest(0, extract(epoch FROM now() - min(modification))) AS waiting_seconds, count(*) AS waiting_files
     FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
   metrics:
-    - waiting_seconds: {usage: GAUGE, description: For how long the oldest file of WAL waits to be archived; 0 where none waits}
-    - waiting_files: {usage: GAUGE, description: Files of WAL that wait to be archived}
+    - waiting_seconds: {usage: GAUGE, description: 'Age of the oldest WAL file that is waiting to be archived, or 0'}
+    - waiting_files: {usage: GAUGE, description: WAL files waiting to be archived}
