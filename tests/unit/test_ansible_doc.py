@@ -1,4 +1,4 @@
-"""What ansible-doc says: everything that the collection has is documented, and an example gives what is said of it."""
+"""Every plugin and role is documented in ansible-doc, and filter examples return the documented result."""
 
 import importlib
 import inspect
@@ -30,39 +30,39 @@ NAMES = {
     "lookup": ["spec"],
     "callback": sorted(path.stem for path in ROOT.glob("plugins/callback/*.py")),
 }
-# Actions that have no module: the file of that name is their page.
-ON_THE_CONTROLLER = [
+# Actions without a module. Their file in plugins/modules contains only documentation.
+CONTROLLER_ACTIONS = [
     name for name in ACTIONS if "AnsibleModule(" not in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")
 ]
 
 
 @cache
-def told(kind):
-    """Return what ansible-doc says of all of a kind, by name; a warning is a failure."""
+def ansible_doc(kind):
+    """Return {name: ansible-doc output} for all plugins of a type. Any warning fails the test."""
     command = [Path(sys.executable).with_name("ansible-doc"), "-t", kind, "-j"]
     names = [f"cistern.core.{name}" for name in NAMES[kind]]
-    # what Python says of a library that Ansible imports is none of its warnings
+    # Ignore Python warnings from libraries that Ansible imports.
     environment = {**os.environ, "PYTHONWARNINGS": "ignore"}
     done = subprocess.run([*command, *names], cwd=ROOT, env=environment, capture_output=True, text=True)
-    # ansible-core 2.21 warns of a collection within itself
+    # ansible-core 2.21 warns about its own internal collection.
     warnings = [text for text in done.stderr.splitlines() if "/ansible/_internal/ansible_collections/" not in text]
     assert (done.returncode, warnings) == (0, [])
     return {name.removeprefix("cistern.core."): each for name, each in json.loads(done.stdout).items()}
 
 
 @pytest.mark.parametrize("kind", NAMES)
-def test_everything_is_documented(kind):
+def test_every_plugin_and_role_is_documented(kind):
     assert len(NAMES[kind]) > 0
-    assert sorted(told(kind)) == NAMES[kind]
+    assert sorted(ansible_doc(kind)) == NAMES[kind]
 
 
-def test_no_documentation_is_of_a_filter_that_there_is_not():
+def test_filter_documentation_files_match_the_filters():
     assert {path.stem for path in ROOT.glob("plugins/filter/*.yml")} == set(FILTERS)
 
 
 @pytest.mark.parametrize("kind, name", [(kind, name) for kind in ("module", "filter") for name in NAMES[kind]])
-def test_documentation_has_its_parts(kind, name):
-    each = told(kind)[name]
+def test_plugin_documentation_has_description_version_and_examples(kind, name):
+    each = ansible_doc(kind)[name]
     assert each["doc"]["short_description"] and each["doc"]["description"] and each["doc"]["version_added"]
     tasks = yaml.safe_load(each["examples"])
     assert tasks and all(task["name"] for task in tasks)
@@ -71,37 +71,39 @@ def test_documentation_has_its_parts(kind, name):
 
 
 @pytest.mark.parametrize("name", NAMES["role"])
-def test_every_entry_point_of_a_role_is_told(name):
+def test_every_role_entry_point_is_documented(name):
     spec = yaml.safe_load((ROOT / f"roles/{name}/meta/argument_specs.yml").read_text(encoding="utf-8"))
-    entries = told("role")[name]["entry_points"]
+    entries = ansible_doc("role")[name]["entry_points"]
     assert set(entries) == set(spec["argument_specs"])
     assert all(each["short_description"] and each["description"] for each in entries.values())
 
 
-def test_what_a_playbook_enters_is_told():
-    within = {("redis", "validate")}  # its variables are those of main
+def test_entry_points_used_by_playbooks_are_documented():
+    internal = {("redis", "validate")}  # It uses the variables of main.
     texts = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("playbooks/*.yml"))
     entered = set(re.findall(r"name: (?:cistern\.core\.)?(\w+),?\s+tasks_from: (\w+)", texts))
-    assert within < entered
-    assert {(role, entry) for role in NAMES["role"] for entry in told("role")[role]["entry_points"]} >= entered - within
+    assert internal < entered
+    assert {
+        (role, entry) for role in NAMES["role"] for entry in ansible_doc("role")[role]["entry_points"]
+    } >= entered - internal
 
 
-# -- actions without a module
+# -- Actions without a module
 
 
-@pytest.mark.parametrize("name", ON_THE_CONTROLLER)
-def test_an_action_takes_what_its_page_says(name):
+@pytest.mark.parametrize("name", CONTROLLER_ACTIONS)
+def test_action_reads_exactly_its_documented_options(name):
     source = (ROOT / f"plugins/action/{name}.py").read_text(encoding="utf-8")
     taken = set(re.findall(r"\bargs(?:\.get\(|\[)\"(\w+)\"", source))
-    assert set(told("module")[name]["doc"]["options"]) == taken
+    assert set(ansible_doc("module")[name]["doc"]["options"]) == taken
 
 
-# -- filters
+# -- Filters
 
 
 @pytest.mark.parametrize("name", FILTERS)
-def test_options_of_a_filter_are_its_parameters(name):
-    doc = told("filter")[name]["doc"]
+def test_documented_filter_options_match_the_signature(name):
+    doc = ansible_doc("filter")[name]["doc"]
     first, *others = inspect.signature(FILTERS[name]).parameters.values()
     assert set(doc["options"]) == {"_input", *[each.name for each in others]}
     assert doc.get("positional", "") == ", ".join(each.name for each in others)
@@ -115,13 +117,13 @@ def test_options_of_a_filter_are_its_parameters(name):
 
 
 @pytest.mark.parametrize("name", FILTERS)
-def test_the_example_of_a_filter_returns_what_it_says(name):
-    each = told("filter")[name]
+def test_filter_example_returns_the_documented_sample(name):
+    each = ansible_doc("filter")[name]
     [task] = yaml.safe_load(each["examples"])
     environment = jinja2.nativetypes.NativeEnvironment(undefined=jinja2.StrictUndefined, autoescape=False)
     environment.filters = {f"cistern.core.{known}": function for known, function in FILTERS.items()}
     message = task["ansible.builtin.debug"]["msg"]
     assert f"| cistern.core.{name}" in message
-    returned, said = environment.from_string(message).render(task.get("vars", {})), each["return"]["_value"]
-    assert (codes_in(returned) or returned) == (codes_in(said["sample"]) or said["sample"])
-    assert type(returned).__name__ == said["type"]
+    returned, documented = environment.from_string(message).render(task.get("vars", {})), each["return"]["_value"]
+    assert (codes_in(returned) or returned) == (codes_in(documented["sample"]) or documented["sample"])
+    assert type(returned).__name__ == documented["type"]

@@ -27,21 +27,21 @@ ROLES = sorted(path.parents[1] for path in ROOT.glob("roles/*/tasks/main.yml"))
 INCLUDED = sorted(path for role in ROLES for path in role.glob("templates/included/*"))
 SHARED = sorted(path for path in ROOT.glob("templates/**/*") if path.is_file())
 TEMPLATES = sorted({path for role in ROLES for path in role.glob("templates/**/*") if path.is_file()} - {*INCLUDED})
-# A page for a browser is written on the controller, as often as somebody asks for it.
+# HTML reports are rendered on the controller on demand; they are not managed files.
 FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]
 OPTIONS = {role: role_files.options(role.name) for role in ROLES}
-# How the specification names the variable of a default that is not the role's own.
-WORDS = {"inventory_dir": "folder of the inventory"}
+# The wording that an argument spec uses for a variable from outside the role.
+WORDS = {"inventory_dir": "inventory(?:_dir)?"}
 PLAYBOOKS = sorted(path for path in ROOT.glob("playbooks/*.yml") if path.stem != "preflight")
 DOCUMENTED = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
 # The others only document an action.
 MODULES = [name for name in DOCUMENTED if "AnsibleModule(" in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")]
-# An inventory without a group refuses the playbooks of that group.
+# A playbook fails on an inventory that lacks its group.
 HOSTS_OF_ALL_KINDS = ("-i", "inventories/dev", "-i", "molecule/citus/inventory.yml")
 SCENARIOS = sorted(path for path in ROOT.glob("molecule/*") if path.is_dir() and path.name != "shared")
 
 
-def named(path):
+def relative_path(path):
     return str(path.relative_to(ROOT))
 
 
@@ -49,86 +49,86 @@ def load(path):
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
-def test_nothing_below_is_vacuous():
+def test_finds_roles_templates_playbooks_modules_and_scenarios():
     assert (
         len(ROLES) >= 2 and len(TEMPLATES) >= 12 and len(PLAYBOOKS) >= 3 and len(MODULES) >= 2 and SCENARIOS and SHARED
     )
 
 
-# -- variables
+# -- Variables
 
 
-def said_of(value):
-    """What the specification says of a default that depends on other variables: words that have to be in it."""
+def expected_words(value):
+    """Return the words that the argument spec must use to describe a default that depends on other variables."""
     return {WORDS.get(name, name) for name in re.findall(r"\b(?:redis|citus|postgresql|ansible|inventory)_\w+", value)}
 
 
-@pytest.mark.parametrize("role", ROLES, ids=named)
-def test_defaults_are_what_the_specification_says(role):
+@pytest.mark.parametrize("role", ROLES, ids=relative_path)
+def test_role_defaults_match_the_argument_spec(role):
     defaults = load(role / "defaults/main.yml")
     main = load(role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     assert set(defaults) == {name for name, option in main.items() if not option.get("required")} - {*OPT_INS}
     for name, value in defaults.items():
-        # a number has no words for what it is computed from
-        said = main[name].get("default", main[name]["description"])
+        # A numeric option cannot describe a computed default in `default`, so it uses the description.
+        documented = main[name].get("default", main[name]["description"])
         if isinstance(value, str) and re.search(r"{{ (?!'/'|'-')", value):
-            assert any(re.search(rf"\b{words}\b", said) for words in said_of(value)), name
+            assert any(re.search(rf"\b{words}\b", documented) for words in expected_words(value)), name
             continue
         if isinstance(value, str) and "{{" in value:
             unnamed, with_name = (jinja2.Template(value).render(redis_instance=instance) for instance in ("", "NAME"))
             value = f"{unnamed}, or {with_name} for a named instance"
-        assert said == value, name
-        assert type(said) is type(value), name
+        assert documented == value, name
+        assert type(documented) is type(value), name
 
 
-def literal(role):
+def literal_defaults(role):
     return {name: value for name, value in load(role / "defaults/main.yml").items() if "{{" not in str(value)}
 
 
-@pytest.mark.parametrize("role", ROLES, ids=named)
-def test_a_name_is_derived_in_one_file(role):
-    """Ansible reads the files of a folder vars/main/ in turn, and the last one would win."""
+@pytest.mark.parametrize("role", ROLES, ids=relative_path)
+def test_role_variable_is_defined_in_only_one_vars_file(role):
+    """Ansible loads the files in vars/main/ in order, so a duplicate would silently override the first definition."""
     names = [name for path in role_files.vars_files(role.name) for name in load(path)]
     assert sorted({name for name in names if names.count(name) > 1}) == []
 
 
-def test_defaults_of_redis_pass_the_check():
+def test_redis_defaults_pass_validation():
     instance = redis_instance.Instance(
         name="one",
         machine=("one", 22),
         origins={},
         broken={},
         baseline={},
-        values={**literal(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
+        values={**literal_defaults(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
     )
     assert redis_inventory.check([instance], redis_schema.options(), redis_schema.load()) == ([], [])
 
 
-def test_defaults_of_citus_pass_the_check():
-    values = {**literal(CITUS), "citus_password": "sixteen letters.", "citus_clients": ["192.0.2.0/24"]}
+def test_citus_defaults_pass_validation():
+    values = {**literal_defaults(CITUS), "citus_password": "sixteen letters.", "citus_clients": ["192.0.2.0/24"]}
     node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
     assert citus_inventory.check([node], citus_schema.options(), citus_schema.settings()) == ([], [])
 
 
-def test_directives_of_the_role_are_in_the_schema():
+def test_baseline_and_managed_directives_are_in_the_schema():
     derived, schema = role_files.derived("redis"), redis_schema.load()
     assert set(derived["__redis_baseline"]) | set(redis_variables.COMPUTED) <= set(schema)
     for version in redis_directives.COVERED:
         assert redis_directives.problems(derived["__redis_baseline"], schema, version) == []
 
 
-def test_what_is_generated_is_what_the_code_says():
+def test_generated_reference_is_up_to_date():
     done = subprocess.run([sys.executable, ROOT / "docs/generate.py", "--check"], capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
 
 
-@pytest.mark.parametrize("role", ROLES, ids=named)
-def test_variables_of_a_role_have_a_page(role):
-    source = f"from {named(role)}/meta/argument_specs.yml;"
+@pytest.mark.parametrize("role", ROLES, ids=relative_path)
+def test_every_role_has_a_variable_reference_page(role):
+    source = f"from {relative_path(role)}/meta/argument_specs.yml;"
     assert any(source in path.read_text(encoding="utf-8") for path in ROOT.glob("docs/reference/*.md"))
 
 
-# -- texts: what -e and an inventory in INI make of a boolean or a number
+# -- Booleans and numbers that arrive as strings, from -e or an INI inventory
 
 TYPES = {name: option["type"] for options in OPTIONS.values() for name, option in options.items()}
 READERS = [
@@ -136,28 +136,28 @@ READERS = [
     for pattern in ("roles/*/tasks/*.yml", "roles/*/vars/**/*.yml", "roles/*/templates/**/*.j2", "playbooks/*.yml")
     for path in sorted(ROOT.glob(pattern))
 ]
-# A number that is only written down may be a text; one that decides may not.
-DECIDES = {"bool": r"(?![\w:'])", "int": r"(?=\s+(?:or\b|and\b|if\b|is\b|==|!=|<|>|\+|-|\*|/))"}
+# A number that is only printed may be a string. One that is compared or computed with must be cast.
+NEEDS_CAST = {"bool": r"(?![\w:'])", "int": r"(?=\s+(?:or\b|and\b|if\b|is\b|==|!=|<|>|\+|-|\*|/))"}
 
 
 def raw_uses(text, kind):
-    """Return the lines that use a variable of this type as it comes, where a text would mean something else."""
+    """Return the lines that use a variable of this type without a cast where a string would behave differently."""
     names = "|".join(name for name, each in TYPES.items() if each == kind)
     variable = rf"(?:{names})(?:\s*\|\s*default\([^)]*\))?"
-    # the option of a module converts its whole value itself
+    # A module converts an option that consists of the variable alone.
     fine = re.compile(rf"\"{{{{ {variable} }}}}\"|(?<![\w.']){variable}\s*\|\s*{kind}\b")
-    raw = re.compile(rf"(?<![\w.']){variable}{DECIDES[kind]}")
+    raw = re.compile(rf"(?<![\w.']){variable}{NEEDS_CAST[kind]}")
     lines = [line for line in text.splitlines() if not re.match(r"\s*(#|(- )?name:|tags:)", line)]
     return [line for line in lines if raw.search(fine.sub("", line))]
 
 
-@pytest.mark.parametrize("kind", DECIDES)
-def test_a_text_is_what_the_check_takes_it_for(kind):
-    found = {named(path): raw_uses(path.read_text(encoding="utf-8"), kind) for path in READERS}
+@pytest.mark.parametrize("kind", NEEDS_CAST)
+def test_boolean_and_integer_variables_are_cast_before_use(kind):
+    found = {relative_path(path): raw_uses(path.read_text(encoding="utf-8"), kind) for path in READERS}
     assert {path: lines for path, lines in found.items() if lines} == {}
 
 
-def test_a_raw_use_is_found():
+def test_detects_variable_use_without_a_cast():
     assert raw_uses('absent: "{{ not redis_kernel }}"', "bool") and raw_uses("{{ redis_port or 1 }}", "int")
     assert not raw_uses("{{ redis_kernel | bool and x }} {{ redis_port }}", "bool")
 
@@ -165,18 +165,18 @@ def test_a_raw_use_is_found():
 def test_expressions_do_not_use_newline_escapes():
     """Ansible keeps the backslash, which corrupts files such as certificates and SSH keys."""
     paths = [path for path in READERS if path.suffix == ".yml"]
-    tokens = [(named(path), token) for path in paths for token in yaml.scan(path.read_text(), yaml.CSafeLoader)]
+    tokens = [(relative_path(path), token) for path in paths for token in yaml.scan(path.read_text(), yaml.CSafeLoader)]
     assert [name for name, token in tokens if r"'\n'" in getattr(token, "value", "")] == []
 
 
-# -- templates
+# -- Templates
 
 
 def role_of(template):
     return next(role for role in ROLES if role in template.parents)
 
 
-@pytest.mark.parametrize("path", TEMPLATES, ids=named)
+@pytest.mark.parametrize("path", TEMPLATES, ids=relative_path)
 def test_template_is_used(path):
     role = role_of(path)
     sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
@@ -185,63 +185,63 @@ def test_template_is_used(path):
     assert any(name.search(source.read_text(encoding="utf-8")) for source in sources)
 
 
-def read_by(template, role):
-    """Return the names that a template and what it includes read, and the files of those."""
+def template_dependencies(template, role):
+    """Return (names that a template and its includes use, paths of the included files)."""
     parsed = jinja2.Environment(autoescape=True).parse(template.read_text(encoding="utf-8"))
     names, included = {node.name for node in parsed.find_all(jinja2.nodes.Name)}, set()
     for node in parsed.find_all(jinja2.nodes.Include):
         places = (role / "templates" / node.template.value, ROOT / "templates" / node.template.value)
         path = next(place for place in places if place.is_file())
-        more = read_by(path, role)
+        more = template_dependencies(path, role)
         names, included = names | more[0], included | more[1] | {path}
     return names, included
 
 
-INCLUDES = {path: read_by(path, role_of(path))[1] for path in TEMPLATES}
+INCLUDES = {path: template_dependencies(path, role_of(path))[1] for path in TEMPLATES}
 
 
-@pytest.mark.parametrize("path", INCLUDED + SHARED, ids=named)
+@pytest.mark.parametrize("path", INCLUDED + SHARED, ids=relative_path)
 def test_template_fragment_is_used(path):
     assert any(path in included for included in INCLUDES.values())
 
 
-@pytest.mark.parametrize("path", FILES, ids=named)
-def test_template_says_on_top_what_changes_it(path):
+@pytest.mark.parametrize("path", FILES, ids=relative_path)
+def test_template_header_lists_the_variables_it_uses(path):
     text, variables = path.read_text(encoding="utf-8"), set(OPTIONS[role_of(path)])
-    used = read_by(path, role_of(path))[0]
+    used = template_dependencies(path, role_of(path))[0]
     header = re.match(r"(#.*\n)*", text)[0]
     assert "Cistern" in header
-    told = {name for name in variables if re.search(rf"\b{name}\b", header)}
-    assert told, "names no variable"
-    assert used & variables <= told
+    listed = {name for name in variables if re.search(rf"\b{name}\b", header)}
+    assert listed, "the header lists no variable"
+    assert used & variables <= listed
 
 
-# -- modules
+# -- Modules
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_module_takes_what_it_documents(name, monkeypatch):
+def test_module_argument_spec_matches_its_documentation(name, monkeypatch):
     module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-    taken = {}
+    accepted = {}
 
     def caught(argument_spec, **_):
-        taken.update(argument_spec)
+        accepted.update(argument_spec)
         raise SystemExit
 
     monkeypatch.setattr(module, "AnsibleModule", caught)
     with pytest.raises(SystemExit):
         module.main()
-    documented = documented_of(name)
+    documented = documentation_of(name)
     assert documented["module"] == name
     elsewhere = [name for name, each in documented["options"].items() if "M(cistern.core" in str(each["description"])]
-    taken = {name: {**each, "options": {}} if name in elsewhere else each for name, each in taken.items()}
-    assert option_facts(documented["options"]) == option_facts(taken)
+    accepted = {name: {**each, "options": {}} if name in elsewhere else each for name, each in accepted.items()}
+    assert option_facts(documented["options"]) == option_facts(accepted)
 
 
 def option_facts(options):
     keys = ("type", "elements", "required", "default", "choices")
     return {
-        name: [{key: option[key] for key in keys if key in option}, option_facts(inner_of(option))]
+        name: [{key: option[key] for key in keys if key in option}, option_facts(suboptions_of(option))]
         for name, option in options.items()
     }
 
@@ -259,17 +259,17 @@ PARTS = {
 }
 
 
-def test_a_part_that_is_documented_elsewhere_has_those_options():
-    """Options of the module observe stand in the documentation of the module that makes the same part."""
+def test_observe_suboptions_match_the_modules_that_document_them():
+    """Each part of the observe module is documented by the module that applies that part."""
     module = module_named("observe")
     for part, other in PARTS.items():
-        assert f"M(cistern.core.{other})" in documented_of("observe")["options"][part]["description"]
-        options = documented_of(other)["options"]
-        taken = option_facts(module.SPEC[part]["options"])
-        assert taken.items() <= option_facts(options).items()
+        assert f"M(cistern.core.{other})" in documentation_of("observe")["options"][part]["description"]
+        options = documentation_of(other)["options"]
+        accepted = option_facts(module.SPEC[part]["options"])
+        assert accepted.items() <= option_facts(options).items()
 
 
-def documented_of(name):
+def documentation_of(name):
     return documentation(ROOT / f"plugins/modules/{name}.py")
 
 
@@ -277,28 +277,28 @@ def module_named(name):
     return importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
 
 
-def inner_of(option):
-    """Options within an option, as a module takes them or as its documentation calls them."""
+def suboptions_of(option):
+    """Return the suboptions of an option, from an argument spec or from documentation."""
     return option.get("options") or option.get("suboptions") or {}
 
 
 @pytest.mark.parametrize("name", DOCUMENTED)
-def test_documentation_of_a_module_is_whole(name):
-    """A comma in {description: One, two.} cuts the sentence and makes a key of its rest."""
+def test_module_documentation_has_only_known_keys(name):
+    """In {description: One, two.}, YAML ends the description at the comma and parses the rest as a key."""
     module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-    entries = [*flat(documented_of(name)["options"]), *yaml.safe_load(module.RETURN).items()]
+    entries = [*flatten_options(documentation_of(name)["options"]), *yaml.safe_load(module.RETURN).items()]
     known = {"description", "type", "elements", "required", "default", "choices", "suboptions", "returned", "sample"}
     assert [(where, key) for where, entry in entries for key in entry if key not in known] == []
     assert yaml.safe_load(module.EXAMPLES)
 
 
-def flat(options):
+def flatten_options(options):
     for name, option in options.items():
         yield name, option
-        yield from flat(inner_of(option))
+        yield from flatten_options(suboptions_of(option))
 
 
-# -- playbooks and scenarios
+# -- Playbooks and scenarios
 
 
 def find_mappings(data):
@@ -320,7 +320,7 @@ def header_of(path):
 
 
 def tags_below(data, folder):
-    """Yield the tags of tasks, and of the task files that they import or include; `folder` is the one they lie in."""
+    """Yield the tags of tasks, including imported and included ones. Relative paths resolve in the given directory."""
     for each in data if isinstance(data, list) else []:
         yield from each.get("tags", [])
         for name in ("block", "rescue", "always", "tasks"):
@@ -332,56 +332,56 @@ def tags_below(data, folder):
                 yield from tags_below(load(below / f"{given.get('tasks_from', 'main')}.yml"), below)
             elif kind in ("import_tasks", "include_tasks"):
                 name = given if isinstance(given, str) else given["file"]
-                # one that a variable names is observed again, without tags of its own
+                # Files included by a variable name only repeat the observation and have no tags.
                 yield from [] if "{{" in name else tags_below(load(folder / name), folder)
             elif kind == "import_playbook":
                 yield from tags_below(load(folder / given), folder)
 
 
-# What others begin and end with.
-AROUND = ("firewall.yml", "health.yml", "preflight.yml")
+# Playbooks that others import at their start or end.
+WRAPPER_PLAYBOOKS = ("firewall.yml", "health.yml", "preflight.yml")
 
 
-@pytest.mark.parametrize("path", PLAYBOOKS, ids=named)
-def test_playbook_says_on_top_how_to_run_it(path):
+@pytest.mark.parametrize("path", PLAYBOOKS, ids=relative_path)
+def test_playbook_header_shows_its_command_and_tags(path):
     header = header_of(path)
-    assert f"ansible-playbook -i inventories/<environment> {named(path)}" in header
-    told = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header.replace(",\n#", ","))
-    assert told, "names no tags"
+    assert f"ansible-playbook -i inventories/<environment> {relative_path(path)}" in header
+    header_tags = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header.replace(",\n#", ","))
+    assert header_tags, "the header lists no tags"
     tags = set(tags_below(load(path), path.parent))
     imported = re.findall(r"import_playbook: (\S+)", path.read_text(encoding="utf-8"))
-    imported = [name for name in imported if not name.endswith("_check.yml") and name not in AROUND]
-    assert (told[1] or "").split(" and ") == (imported or [""])
-    # that is not what a playbook is for, whatever its tags
-    unnamed = {"always", "never", *(name.removesuffix(".yml") for name in AROUND)} - {path.stem}
-    named_tags, listed_tags = set(told[2].split(", ")) - unnamed, tags - unnamed
+    imported = [name for name in imported if not name.endswith("_check.yml") and name not in WRAPPER_PLAYBOOKS]
+    assert (header_tags[1] or "").split(" and ") == (imported or [""])
+    # A header need not list these tags.
+    unnamed = {"always", "never", *(name.removesuffix(".yml") for name in WRAPPER_PLAYBOOKS)} - {path.stem}
+    named_tags, listed_tags = set(header_tags[2].split(", ")) - unnamed, tags - unnamed
     assert named_tags < listed_tags if imported else named_tags == listed_tags
 
 
-@pytest.mark.parametrize("path", SCENARIOS, ids=named)
-def test_scenario_has_its_parts(path):
+@pytest.mark.parametrize("path", SCENARIOS, ids=relative_path)
+def test_molecule_scenario_has_configuration_and_inventory(path):
     assert (path / "molecule.yml").is_file()
     hosts = load(path / "inventory.yml")["all"]
     assert hosts["children"] and {"lab_network", "lab_subnet"} <= set(hosts["vars"])
 
 
-def test_scenarios_have_networks_of_their_own():
+def test_molecule_scenarios_use_distinct_networks():
     inventories = [load(path / "inventory.yml") for path in SCENARIOS] + [load(ROOT / "inventories/lab/hosts.yml")]
     for name in ("lab_network", "lab_subnet"):
         values = [inventory["all"]["vars"][name] for inventory in inventories]
         assert len(set(values)) == len(values)
 
 
-def test_no_client_of_a_test_is_less_patient_than_its_call():
-    """WAIT and its like take their own limit in milliseconds; a client that gives up first makes a test fail."""
+def test_client_timeouts_in_tests_exceed_their_wait_timeouts():
+    """WAIT has its own timeout in milliseconds. A client that times out first makes a test flaky."""
     found = []
     for path in [*ROOT.glob("tests/**/*.py"), *ROOT.glob("bench/*.py")]:
         before = "0"
         for line in path.read_text(encoding="utf-8").splitlines():
-            said = re.search(r"socket_timeout=(\d+)", line)
+            timeout = re.search(r"socket_timeout=(\d+)", line)
             for call in re.finditer(r'(.*)\.execute_command\("WAIT", \w+, (\d+)\)', line):
-                # that of the line, or of the client that was made above it
-                seconds = said[1] if said else "60" if ".redis(" in call[1] else before
+                # Use the timeout on this line, or that of the client created most recently.
+                seconds = timeout[1] if timeout else "60" if ".redis(" in call[1] else before
                 found.append((path.name, int(call[2]) / 1000 < int(seconds)))
-            before = said[1] if said else before
-    assert found and all(patient for _name, patient in found), found
+            before = timeout[1] if timeout else before
+    assert found and all(is_long_enough for _name, is_long_enough in found), found

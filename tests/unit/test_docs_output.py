@@ -34,7 +34,7 @@ FENCED = re.compile(r"(?:<!-- output: (?P<name>[\w-]+) -->\s*)?^```(?P<kind>\w*)
 INLINE = re.compile(r"<!-- output: (?P<name>[\w-]+) -->`(?P<text>[^`\n]+)`")
 
 
-def named(path):
+def relative_path(path):
     return str(path.relative_to(ROOT))
 
 
@@ -51,12 +51,12 @@ def outputs():
     return {found["name"]: found["text"] for _page, found in [*fenced(), *inline] if found["name"]}
 
 
-# -- what makes an output
+# -- Functions that reproduce each output
 
 
 @pytest.fixture
-def refused(tmp_path):
-    """Run a playbook with the inventory of development, of which some files are written anew; return what it says."""
+def run_failing_playbook(tmp_path):
+    """Return a function that runs a playbook on the dev inventory with replaced files, and returns its error."""
     for name in ("ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates"):
         (tmp_path / name).symlink_to(ROOT / name)
     shutil.copytree(ROOT / "inventories/dev", tmp_path / "inventories/dev")
@@ -73,8 +73,8 @@ def refused(tmp_path):
             env={**os.environ, "ANSIBLE_SSH_EXECUTABLE": "/bin/false", "ANSIBLE_NOCOLOR": "1"},
         )
         assert done.returncode and "UNREACHABLE" not in done.stdout
-        [told] = re.findall(r"^    msg: \|-\n((?:^ {8}.*\n)+)", done.stdout, re.M)
-        return re.sub(r"^ {8}", "", told, flags=re.M)
+        [message] = re.findall(r"^    msg: \|-\n((?:^ {8}.*\n)+)", done.stdout, re.M)
+        return re.sub(r"^ {8}", "", message, flags=re.M)
 
     return run
 
@@ -96,7 +96,7 @@ citus_clients: [192.0.2.0/24]
 
 
 def printed(**result):
-    """What the callback of the toolkit prints below the host redis1."""
+    """Return what the steps callback prints for a result of the host redis1."""
     lines = []
     callback = SimpleNamespace(_display=SimpleNamespace(display=lines.append))
     CallbackModule._report(callback, SimpleNamespace(result=result, host=SimpleNamespace(get_name=lambda: "redis1")))
@@ -113,7 +113,7 @@ def settings_changed_by_hand():
     return printed(steps=steps(wanted=right, on_disk=right, running=wrong))
 
 
-def findings_of_the_doctor():
+def doctor_findings():
     refusal = {"login": "refused", "role": "", "words": "WRONGPASS invalid username-password pair or user is disabled."}
     app = {"differs": ["REDIS_PASSWORD"], "redis": {"192.0.2.11 6379": refusal}}
     return printed(report=doctor_report.lines(*judged({"have": {"watch1": {"app": app}}})))
@@ -131,51 +131,53 @@ def restore_points():
 
 
 OUTPUTS = {
-    "five-mistakes": lambda refused: refused("site", **{"all/redis": FIVE_MISTAKES}),
-    "citus-restore-points": lambda _refused: "".join(f"{line}\n" for line in restore_points()),
-    "citus-refuses-postgresql": lambda refused: refused("citus", **{"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}),
-    "settings-changed-by-hand": lambda _refused: settings_changed_by_hand(),
-    "restart": lambda _refused: steps(wanted={"databases": "32"})[-1],
-    "doctor": lambda _refused: findings_of_the_doctor(),
-    "env-with-a-dollar": lambda _refused: "\n".join(dotenv.lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
+    "five-mistakes": lambda run_failing_playbook: run_failing_playbook("site", **{"all/redis": FIVE_MISTAKES}),
+    "citus-restore-points": lambda _run: "".join(f"{line}\n" for line in restore_points()),
+    "citus-refuses-postgresql": lambda run_failing_playbook: run_failing_playbook(
+        "citus", **{"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}
+    ),
+    "settings-changed-by-hand": lambda _run: settings_changed_by_hand(),
+    "restart": lambda _run: steps(wanted={"databases": "32"})[-1],
+    "doctor": lambda _run: doctor_findings(),
+    "env-with-a-dollar": lambda _run: "\n".join(dotenv.lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
 }
 
 
 @pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()}))
-def test_output_is_what_is_printed(name, refused):
-    documented, actual = outputs()[name], OUTPUTS[name](refused)
+def test_documented_output_matches_actual_output(name, run_failing_playbook):
+    documented, actual = outputs()[name], OUTPUTS[name](run_failing_playbook)
     assert (codes_in(documented) or documented) == (codes_in(actual) or actual)
 
 
-# -- settings
+# -- Code examples
 
 
 def blocks(kind):
     found = [(page, found["text"]) for page, found in fenced() if found["kind"] == kind]
     return pytest.mark.parametrize(
-        ("page", "text"), found, ids=lambda value: named(value) if isinstance(value, Path) else ""
+        ("page", "text"), found, ids=lambda value: relative_path(value) if isinstance(value, Path) else ""
     )
 
 
 OPTIONS = {name for path in ROOT.glob("roles/*/meta/argument_specs.yml") for name in role_files.options(path.parts[-3])}
-OF_A_ROLE = re.compile(rf"({'|'.join(path.name for path in ROOT.glob('roles/*'))}|postgresql)_")
+ROLE_PREFIX = re.compile(rf"({'|'.join(path.name for path in ROOT.glob('roles/*'))}|postgresql)_")
 
 
 def variables(value):
-    """Yield each key that is called as a variable is; a group of hosts is none."""
+    """Yield each key that has the prefix of a role variable, except group names."""
     if not isinstance(value, dict):
         return
     for name, below in value.items():
         if isinstance(below, dict) and {"hosts", "children"} & {*below}:
             yield from variables(below.get("hosts") or below["children"])
         else:
-            if OF_A_ROLE.match(str(name)):
+            if ROLE_PREFIX.match(str(name)):
                 yield name
             yield from variables({} if name == "cistern_groups" else below)
 
 
 @blocks("yaml")
-def test_yaml_can_be_written(page, text):
+def test_yaml_examples_use_only_existing_variables(page, text):
     value = yaml.safe_load(text)
     # A list contains plays or tasks.
     mappings = [each.get("vars", {}) for each in value] if isinstance(value, list) else [value]
@@ -184,11 +186,11 @@ def test_yaml_can_be_written(page, text):
 
 
 @blocks("python")
-def test_python_compiles(page, text):
-    compile(text, named(page), "exec")
+def test_python_examples_compile(page, text):
+    compile(text, relative_path(page), "exec")
 
 
-@pytest.mark.parametrize("path", PAGES, ids=named)
-def test_variables_of_commands_exist(path):
+@pytest.mark.parametrize("path", PAGES, ids=relative_path)
+def test_extra_vars_in_documented_commands_exist(path):
     names = re.findall(r"-e '?([a-z_]+)=", text_of(path))
-    assert [name for name in names if OF_A_ROLE.match(name) and name not in OPTIONS] == []
+    assert [name for name in names if ROLE_PREFIX.match(name) and name not in OPTIONS] == []

@@ -1,4 +1,4 @@
-"""The house: which package may import which, that none runs in a circle, and that what is secret is listed once."""
+"""Architecture rules: allowed imports, no import cycles, typed planners, and a single list of secrets."""
 
 import ast
 import re
@@ -13,19 +13,19 @@ ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
 NAME = "ansible_collections.cistern.core.plugins."
 SHARED = ("module_utils", "plugin_utils")
-# Beside itself and what is everybody's (host/ on a host, common/ on the controller, and the domain of the same name on
-# the other side) a domain imports these.
-MORE = {
-    # the programs of a cache and those of backups, and the doctor, ask servers
+# Every domain may import itself, host/, common/ (on the controller), and the domain of the same name in module_utils.
+# These are the additional imports allowed.
+ALLOWED_IMPORTS = {
+    # Backup jobs, cache jobs and the doctor query servers.
     "module_utils/backup": {"redis", "citus"},
     "module_utils/cache": {"redis"},
     "module_utils/doctor": {"redis", "citus"},
     "module_utils/monitoring": {"redis"},
-    "plugin_utils/citus": {"backup"},  # which backup leads to a restore point is told on a host, too
-    "plugin_utils/cache": {"redis", "app_env"},  # a time to live is named by a variable of the .env
-    "plugin_utils/app_env": {"redis"},  # how a client finds a server goes by the mode of its deployment
+    "plugin_utils/citus": {"backup"},  # The backup for a restore point is also selected on hosts.
+    "plugin_utils/cache": {"redis", "app_env"},  # A TTL can refer to a .env variable.
+    "plugin_utils/app_env": {"redis"},  # Client settings depend on the deployment mode.
     "plugin_utils/firewall": {"redis", "citus"},
-    "plugin_utils/doctor": {"redis", "citus", "app_env"},  # what an application's .env has to be
+    "plugin_utils/doctor": {"redis", "citus", "app_env"},  # The doctor checks an application's .env.
     "plugin_utils/app_example": {"app_env"},
     # The models are the top layer. No domain imports them.
     "plugin_utils/model": {"redis", "citus", "cache", "backup", "app_env", "app_example", "doctor", "monitoring"},
@@ -37,7 +37,7 @@ def modules():
 
 
 def imports(path, parts):
-    """Yield what a file imports of the plugins, as parts of a path; of `from package import module` the module."""
+    """Yield the plugin modules that a file imports, as path tuples. `from package import module` yields the module."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if not isinstance(node, ast.ImportFrom):
             continue
@@ -57,58 +57,60 @@ def _is_package(parts):
     return PLUGINS.joinpath(*parts).is_dir()
 
 
-def test_packages_import_what_is_below_them():
-    wrong = []
+def test_packages_import_only_allowed_domains():
+    violations = []
     for path, parts in modules().items():
         if parts[0] not in SHARED or len(parts) < 3:
             continue
         for target in imports(path, parts):
             kind, domain = target[:2]
             if parts[0] == "module_utils" and kind != "module_utils":
-                wrong.append((path.name, target))
+                violations.append((path.name, target))
             own = {parts[1], "host", *(["common", "ansible_compat"] if kind == "plugin_utils" else [])}
-            if domain not in own | MORE.get("/".join(parts[:2]), set()):
-                wrong.append(("/".join(parts), "/".join(target)))
-    assert wrong == []
+            if domain not in own | ALLOWED_IMPORTS.get("/".join(parts[:2]), set()):
+                violations.append(("/".join(parts), "/".join(target)))
+    assert violations == []
 
 
-def test_what_everybody_imports_imports_nobody():
-    floors = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
-    wrong = [
+def test_base_packages_import_no_domain():
+    base_packages = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
+    violations = [
         ("/".join(parts), "/".join(target))
         for path, parts in modules().items()
-        if "/".join(parts[:2]) in floors
+        if "/".join(parts[:2]) in base_packages
         for target in imports(path, parts)
-        if target[1] not in floors["/".join(parts[:2])]
+        if target[1] not in base_packages["/".join(parts[:2])]
     ]
-    assert wrong == []
+    assert violations == []
 
 
-def test_redis_alone_needs_no_other_collection():
-    """A module is packed with what it imports on top, and `observe` has all domains."""
-    wrong = []
+def test_modules_have_no_top_level_import_of_community_collections():
+    """Ansible bundles a module's top-level imports, and `observe` imports all domains, even for Redis alone."""
+    violations = []
     for path, parts in modules().items():
         for node in ast.parse(path.read_text(encoding="utf-8")).body:
             name = getattr(node, "module", None) or ""
             if parts[0] in ("module_utils", "modules") and name.startswith("ansible_collections.community"):
-                wrong.append(("/".join(parts), name))
-    assert wrong == []
+                violations.append(("/".join(parts), name))
+    assert violations == []
 
 
-def test_a_host_of_the_oldest_python_reads_every_annotation():
-    """`X | None` is evaluated there, and fails, unless the file puts that off."""
-    wrong = []
+def test_union_annotations_are_postponed_for_python_3_9():
+    """`X | None` fails on Python 3.9 without `from __future__ import annotations`."""
+    violations = []
     for path, parts in modules().items():
         tree = ast.parse(path.read_text(encoding="utf-8"))
-        put_off = any(getattr(node, "module", "") == "__future__" for node in tree.body)
+        is_postponed = any(getattr(node, "module", "") == "__future__" for node in tree.body)
         hints = [
             hint
             for node in ast.walk(tree)
             for hint in (getattr(node, "annotation", None), getattr(node, "returns", None))
         ]
         unions = [each for hint in hints if hint for each in ast.walk(hint) if isinstance(each, ast.BinOp)]
-        wrong += ["/".join(parts)] if parts[0] in ("module_utils", "modules") and unions and not put_off else []
-    assert wrong == []
+        violations += (
+            ["/".join(parts)] if parts[0] in ("module_utils", "modules") and unions and not is_postponed else []
+        )
+    assert violations == []
 
 
 def test_shared_code_is_in_packages():
@@ -120,54 +122,54 @@ def test_only_ansible_compat_uses_the_internals_of_ansible():
     assert [path.name for path in modules() if pattern.search(path.read_text("utf-8"))] == ["ansible_compat.py"]
 
 
-def test_packages_ship_nothing_of_their_own():
-    """An import of one module of a package ships its __init__.py too."""
+def test_package_init_files_are_empty():
+    """Ansible sends a package's __init__.py to the host with each module of the package."""
     assert [str(path) for path in PLUGINS.rglob("__init__.py") if path.read_text(encoding="utf-8")] == []
 
 
-@pytest.mark.parametrize("of", ["modules", "packages"])
-def test_no_import_runs_in_a_circle(of):
-    """Between modules Python would stumble over one; between packages, a reader."""
-    arrows = {}
+@pytest.mark.parametrize("level", ["modules", "packages"])
+def test_imports_have_no_cycles(level):
+    """Cycles between modules break imports. Cycles between packages make the code hard to follow."""
+    edges = {}
     for path, parts in modules().items():
         for target in imports(path, parts):
-            ends = [each if of == "modules" else each[:2] for each in (parts, target)]
+            ends = [each if level == "modules" else each[:2] for each in (parts, target)]
             if ends[0] != ends[1] and ends[1][0] in SHARED:
-                arrows.setdefault(ends[0], set()).add(ends[1])
-    assert circle(arrows) == []
+                edges.setdefault(ends[0], set()).add(ends[1])
+    assert find_cycle(edges) == []
 
 
-def circle(arrows):
-    """Return a circle among arrows, [] where there is none."""
+def find_cycle(edges):
+    """Return a cycle in the directed graph {node: targets}, or [] if there is none."""
     done = set()
 
     def walk(node, path):
         if node in path:
             return path[path.index(node) :]
         if node not in done:
-            for target in sorted(arrows.get(node, ())):
+            for target in sorted(edges.get(node, ())):
                 found = walk(target, [*path, node])
                 if found:
                     return found
             done.add(node)
         return []
 
-    return next((found for node in sorted(arrows) if (found := walk(node, []))), [])
+    return next((found for node in sorted(edges) if (found := walk(node, []))), [])
 
 
-def test_a_circle_is_found():
-    assert circle({"a": {"b"}, "b": {"c"}, "c": {"b"}}) == ["b", "c"]
-    assert circle({"a": {"b", "c"}, "b": {"c"}}) == []
+def test_detects_a_cycle_in_a_graph():
+    assert find_cycle({"a": {"b"}, "b": {"c"}, "c": {"b"}}) == ["b", "c"]
+    assert find_cycle({"a": {"b", "c"}, "b": {"c"}}) == []
 
 
-# -- planners
+# -- Planners
 
 PLANNERS = sorted(PLUGINS.glob("module_utils/**/plan.py"))
 
 
 @pytest.mark.parametrize("path", PLANNERS, ids=lambda path: str(path.parent.relative_to(PLUGINS / "module_utils")))
-def test_a_planner_says_what_it_takes_and_returns(path):
-    """As shapes, which mypy holds against what is observed; a live connection is in none."""
+def test_planner_has_typed_input_and_output(path):
+    """mypy checks the observed state against these types. They must not contain live connections."""
     shapes = ast.parse(path.with_name("contract.py").read_text(encoding="utf-8"))
     named = {node.name for node in shapes.body if isinstance(node, ast.ClassDef)}
     fields = {node.target.id for node in ast.walk(shapes) if isinstance(node, ast.AnnAssign)}
@@ -179,39 +181,39 @@ def test_a_planner_says_what_it_takes_and_returns(path):
     assert not describe or ast.unparse(describe.args.args[0].annotation) == "Step"
 
 
-# -- secrets
+# -- Secrets
 
 
-def test_the_schema_and_the_list_have_the_same_secrets():
+def test_secret_directives_in_the_schema_match_secrets_py():
     schema = redis_schema.load()
     names = {name for name, spec in schema.items() if spec.get("secret")}
     aliases = {name for name, spec in schema.items() if spec.get("alias") in names}
     assert names | aliases == set(secrets.REDIS)
 
 
-def test_no_other_file_lists_secrets():
-    """A list of its own would miss the next one."""
+def test_secret_directives_are_listed_only_in_secrets_py():
+    """A second list would miss secrets that are added later."""
     own = PLUGINS / "module_utils/host/secrets.py"
-    wrong = []
+    violations = []
     for path in modules():
         for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
             if path != own and isinstance(node, (ast.Tuple, ast.List, ast.Set)):
                 texts = {each.value for each in node.elts if isinstance(each, ast.Constant)}
-                wrong += [path.name] if len(texts & {*secrets.REDIS, *secrets.SENTINEL} - {"user"}) > 1 else []
-    assert wrong == []
+                violations += [path.name] if len(texts & {*secrets.REDIS, *secrets.SENTINEL} - {"user"}) > 1 else []
+    assert violations == []
 
 
-def test_a_variable_that_is_a_secret_is_named_like_one():
-    """What validation hides goes by the name."""
+def test_secret_variables_have_a_secret_suffix():
+    """Validation masks values by the name of the variable."""
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
         for spec in yaml.safe_load(path.read_text(encoding="utf-8"))["argument_specs"].values():
             for name, option in spec["options"].items():
-                says = str(option["description"]).lower()
-                if option["type"] == "str" and re.search(r"\b(password|passphrase|token|secret) of\b", says):
+                description = str(option["description"]).lower()
+                if option["type"] == "str" and re.search(r"\b(password|passphrase|token|secret) of\b", description):
                     assert name.endswith(secrets.VARIABLES), name
 
 
 @pytest.mark.parametrize("name", [*secrets.REDIS, *secrets.SENTINEL])
-def test_a_secret_is_shown_nowhere(name):
+def test_secret_directive_values_are_masked(name):
     assert secrets.shown(name, "geheim") == secrets.HIDDEN
     assert "geheim" not in secrets.masked(f"bad line: {name} cache geheim at line 3")

@@ -1,4 +1,4 @@
-"""Each inventory of the repository: its playbooks parse, and it passes the check that contacts no host."""
+"""Each example inventory passes the syntax check and offline validation."""
 
 import json
 import os
@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from messages import Message, messages_in
 
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
@@ -16,7 +17,7 @@ OWN_PASSWORDS = json.dumps({"redis_password": "not-published-anywhere", "citus_p
 
 @pytest.fixture
 def play(tmp_path):
-    """Run playbooks with an inventory and the vaults' password; `contacted` says whether a host was asked anything."""
+    """Return a function that runs playbooks with the vault password. `.contacted` is true if SSH was called."""
     password, ssh, mark = tmp_path / "password", tmp_path / "ssh", tmp_path / "contacted"
     password.write_text("cistern-example", encoding="utf-8")
     ssh.write_text(f"#!/bin/sh\ntouch {mark}\nexit 255\n", encoding="utf-8")
@@ -46,12 +47,12 @@ def play(tmp_path):
     return run
 
 
-def test_the_environments_are_these():
+def test_repository_has_the_expected_environments():
     assert ENVIRONMENTS == ["dev", "lab", "production", "staging"]
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS)
-def test_syntax(play, environment):
+def test_playbooks_pass_the_syntax_check(play, environment):
     done = play(environment, "--syntax-check", *PLAYBOOKS)
     assert done.returncode == 0, done.stderr
     assert [name for name in PLAYBOOKS if f"playbook: {name}" not in done.stdout] == []
@@ -59,9 +60,9 @@ def test_syntax(play, environment):
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS)
 @pytest.mark.parametrize("playbook", ["redis_check.yml", "citus_check.yml", "monitoring_check.yml"])
-def test_inventory_passes_the_check(play, environment, playbook):
+def test_example_inventory_passes_validation(play, environment, playbook):
     if (environment, playbook) == ("dev", "monitoring_check.yml"):
-        pytest.skip("dev is not watched")
+        pytest.skip("dev has no monitoring")
     done = play(environment, f"playbooks/{playbook}")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "ok=1" in done.stdout and "WARNING" not in done.stdout + done.stderr
@@ -76,36 +77,46 @@ def test_rejects_example_passwords_before_a_host_is_contacted(play, environment,
     assert f"[VAR_PASSWORD_PUBLISHED] {role}_password" in done.stdout
 
 
-WRONG = {
+INVALID = {
     "redis": (
         {"redis_config": {"maxmemroy": "1gb", "timeout": "soon"}, "redis_prot": 6379},
-        ("has 3 errors", "did you mean maxmemory?", "timeout in redis_config", "did you mean redis_port?"),
+        [
+            Message("INVENTORY_INVALID", 3),
+            Message("REDIS_DIRECTIVE_UNKNOWN", "maxmemroy", "maxmemory"),
+            Message("VAR_WRONG_TYPE", "timeout", "redis_config"),
+            Message("VAR_UNKNOWN", "redis_prot", "redis_port"),
+        ],
     ),
     "citus": (
         {"citus_config": {"citus.shard_cuont": 8, "port": 1}, "citus_prot": 5432},
-        ("has 3 errors", "did you mean citus.shard_count?", "write citus_port", "did you mean citus_port?"),
+        [
+            Message("INVENTORY_INVALID", 3),
+            Message("CITUS_SETTING_UNKNOWN", "citus.shard_cuont", "citus.shard_count"),
+            Message("CITUS_SETTING_MANAGED", "port", "citus_port"),
+            Message("VAR_UNKNOWN", "citus_prot", "citus_port"),
+        ],
     ),
 }
 
 
 @pytest.mark.parametrize(
-    ("environment", "playbook", "of"),
+    ("environment", "playbook", "role"),
     [
-        *((name, f"{of}_check.yml", of) for name in ENVIRONMENTS for of in WRONG),
-        *(("dev", "site.yml", of) for of in WRONG),
+        *((name, f"{role}_check.yml", role) for name in ENVIRONMENTS for role in INVALID),
+        *(("dev", "site.yml", role) for role in INVALID),
     ],
 )
-def test_wrong_inventory_is_refused_before_a_host_is_contacted(play, environment, playbook, of):
-    wrong, told = WRONG[of]
+def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment, playbook, role):
+    variables, errors = INVALID[role]
     before = os.times()
-    done = play(environment, f"playbooks/{playbook}", "-e", json.dumps(wrong))
+    done = play(environment, f"playbooks/{playbook}", "-e", json.dumps(variables))
     after = os.times()
     assert done.returncode != 0 and not done.contacted
-    assert [said for said in told if said not in done.stdout] == []
-    # the processor time that the refusal takes, whatever else this machine does meanwhile
+    assert [error for error in errors if error not in messages_in(done.stdout)] == []
+    # CPU time, so that other load on the machine does not affect the test.
     assert after.children_user + after.children_system - before.children_user - before.children_system < 3
 
 
-def test_a_host_that_is_contacted_is_noticed(play):
+def test_fake_ssh_detects_that_a_host_is_contacted(play):
     done = play("dev", "playbooks/site.yml")
     assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout

@@ -1,4 +1,4 @@
-"""Where a layer of settings may stand: one dictionary a level, since Ansible replaces it and does not merge."""
+"""Each settings layer is defined at its own inventory level, because Ansible replaces dictionaries."""
 
 from pathlib import Path
 
@@ -20,12 +20,12 @@ def layers_in(values, level):
 
 
 def level_of(group):
-    """An inventory has one Citus cluster, so the group of it is as wide as `all`."""
+    """Return the inventory level of a group. An inventory has one Citus cluster, so `citus` counts as `all`."""
     return "everything" if group in ("all", "citus") else "group"
 
 
 def inventory_layers(path):
-    """(layer, level, file) of every layer in the files of one inventory; what a vault hides is not looked into."""
+    """Yield (layer, level, file) for each layer in an inventory. Vault files are skipped."""
     for file in sorted(path.glob("*_vars/**/*")):
         if not file.is_file() or file.read_text(encoding="utf-8").startswith("$ANSIBLE_VAULT"):
             continue
@@ -45,16 +45,16 @@ def in_groups(groups):
         yield from in_groups(group.get("children"))
 
 
-def test_layers_of_settings_stand_where_they_belong():
+def test_config_layers_are_defined_at_their_inventory_level():
     found = [each for path in INVENTORIES for each in inventory_layers(path)]
     assert {"redis_config", "redis_group_config"} <= {layer for layer, _level, _file in found}
-    wrong = [(layer, str(file.relative_to(ROOT))) for layer, level, file in found if level != LAYERS[layer]]
-    assert wrong == []
+    misplaced = [(layer, str(file.relative_to(ROOT))) for layer, level, file in found if level != LAYERS[layer]]
+    assert misplaced == []
 
 
 @pytest.mark.parametrize("path", INVENTORIES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_no_inventory_replaces_its_own_widest_layer(path):
-    """One in group_vars/all and one in group_vars/citus: Ansible takes the second alone."""
+def test_global_config_layer_is_defined_once_per_inventory(path):
+    """With one in group_vars/all and one in group_vars/citus, Ansible would use only the second."""
     found = [layer for layer, level, _file in inventory_layers(path) if level == "everything"]
     assert len(found) == len(set(found))
 
@@ -72,5 +72,5 @@ def test_no_inventory_replaces_its_own_widest_layer(path):
         ),
     ],
 )
-def test_layers_are_found(text, layers):
+def test_finds_config_layers_in_a_hosts_file(text, layers):
     assert list(in_groups(yaml.safe_load(text))) == layers

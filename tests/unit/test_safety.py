@@ -65,7 +65,7 @@ def test_every_hazard_has_an_assessment_or_a_safeguard(path):
         assert bool(hazard.effects) == bool(hazard.assess or hazard.safeguard), step_type
 
 
-def test_rejects_an_unclassified_step():
+def test_guard_rejects_an_unclassified_step():
     with pytest.raises(KeyError):
         safety.guard([{"do": "unknown"}], HAZARDS, {}, {})
 
@@ -74,7 +74,7 @@ def test_rejects_an_unclassified_step():
     ("confirm", "refused"),
     [([], ["db1", "db2"]), (["db1"], ["db2"]), (["db", "db10", "all", "true", "*", ""], ["db1", "db2"])],
 )
-def test_reports_every_unconfirmed_target(confirm, refused):
+def test_guard_reports_every_unconfirmed_target(confirm, refused):
     steps = [{"do": "read"}, {"do": "erase", "on": "db1"}, {"do": "erase", "on": "db2"}]
     with pytest.raises(LosesData) as raised:
         safety.guard(steps, HAZARDS, {"confirm": confirm}, {})
@@ -82,7 +82,7 @@ def test_reports_every_unconfirmed_target(confirm, refused):
     assert found == [("TEST_LOSS", f"cistern_confirm={target}") for target in refused]
 
 
-def test_returns_confirmed_risks():
+def test_guard_returns_confirmed_risks():
     risks = safety.guard([{"do": "erase", "on": "db2"}], HAZARDS, {"confirm": ["db1", " db2"]}, {})
     assert [risk.target for risk in risks] == ["db2"]
 

@@ -1,6 +1,7 @@
-"""What an operator's request drops: each file of cases/cache/events is one case, on the baseline of the guide.
+"""Cache invalidation requests. Each file in cases/cache/events is one case, using the baseline key families.
 
-`says` are the variables of the run; `targets` are family, pattern and values in a line, `errors` codes and values.
+`says` has the variables of the run. Each of `targets` is a line with the family, the pattern and its values. `errors`
+are message codes with their values.
 """
 
 import fnmatch
@@ -22,30 +23,30 @@ POLICY = cache_policy.resolved("cache", {}, BASELINE)
 
 
 @CASES.each
-def test_request(path):
+def test_invalidation_request_matches_case_file(path):
     case = CASES.read(path)
     policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
     request, errors = cache_events.request(case["says"], policies)
     assert errors == expected(case.get("errors"))
     if errors:
         return
-    told = [
+    targets = [
         f"{each['family']} {each['pattern']} " + " ".join(f"{name}={value}" for name, value in each["values"].items())
         for each in request["targets"]
     ]
-    assert [text.strip() for text in told] == case.get("targets", [])
+    assert [text.strip() for text in targets] == case.get("targets", [])
     assert request["flush"] == case.get("flush", False)
 
 
-def test_there_are_cases():
+def test_invalidation_case_files_exist():
     assert len(CASES) >= 10
 
 
-# -- what is dropped
+# -- Deleting keys
 
 
 class Server:
-    """A database of a primary; `databases` are the keys of all of them. SCAN tells each key twice, a page each time."""
+    """One database of a fake primary. `databases` is {number: keys}. SCAN returns every key twice, in two pages."""
 
     def __init__(self, databases, number=0):
         self.databases, self.keys = databases, databases.setdefault(number, set())
@@ -69,41 +70,41 @@ class Server:
         return len(gone)
 
 
-def dropped(monkeypatch, databases, check, **says):
-    """Return what the module says of a request: (steps, keys by family)."""
-    [request, _errors] = cache_events.request(says, {"cache": POLICY})
-    told = {}
+def run_module(monkeypatch, databases, check, **run_variables):
+    """Run the module for a request, and return (steps, number of deleted keys by family)."""
+    [request, _errors] = cache_events.request(run_variables, {"cache": POLICY})
+    result = {}
     monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, db=0, **_options: Server(databases, db))
     params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
-    cache_invalidate.run(types.SimpleNamespace(params=params, check_mode=check, exit_json=told.update))
-    assert told["changed"] == bool(told["dropped"])
-    return told["steps"], told["dropped"]
+    cache_invalidate.run(types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update))
+    assert result["changed"] == bool(result["dropped"])
+    return result["steps"], result["dropped"]
 
 
-def test_a_check_says_what_the_run_then_does(monkeypatch):
-    """A message to oneself: two rules of a family mean the same keys."""
+def test_invalidation_in_check_mode_predicts_the_real_run(monkeypatch):
+    """For a message from a user to the same user, two rules of one family match the same keys."""
     keys = [b"conversation:7:7:messages:50:0", b"user_messages:7:50:0", b"conversation_partners:7", b"unread_count:7"]
     databases = {0: {*keys, b"unread_count:8"}}
-    says = {"event": "message_sent", "user1": 7, "user2": 7}
-    told = dropped(monkeypatch, databases, True, **says)
-    assert sum(told[1].values()) == 4 and len(told[0]) == 4
-    assert len(databases[0]) == 5 and dropped(monkeypatch, databases, False, **says) == told
-    assert databases[0] == {b"unread_count:8"} and dropped(monkeypatch, databases, True, **says) == ([], {})
+    run_variables = {"event": "message_sent", "user1": 7, "user2": 7}
+    predicted = run_module(monkeypatch, databases, True, **run_variables)
+    assert sum(predicted[1].values()) == 4 and len(predicted[0]) == 4
+    assert len(databases[0]) == 5 and run_module(monkeypatch, databases, False, **run_variables) == predicted
+    assert databases[0] == {b"unread_count:8"} and run_module(monkeypatch, databases, True, **run_variables) == ([], {})
 
 
-def test_a_family_is_dropped_from_every_database(monkeypatch):
+def test_invalidates_a_family_in_every_database(monkeypatch):
     databases = {0: {b"message:1"}, 1: set(), 3: {b"message:1", b"message:2", b"left"}}
     steps = [
         Message("CACHE_DELETE_KEYS", ["message", 1, "message:{message_id}", "message:1"]),
         Message("CACHE_DELETE_KEYS", ["message", 2, "message:{message_id}", 3, "message:1", "message:2"]),
     ]
     for check in (True, False):
-        assert dropped(monkeypatch, databases, check, family="message") == (steps, {"message": 3})
+        assert run_module(monkeypatch, databases, check, family="message") == (steps, {"message": 3})
     assert databases == {0: set(), 1: set(), 3: {b"left"}}
 
 
-def test_a_count_keeps_few_keys(monkeypatch):
-    """Beyond what is kept, a key that SCAN tells twice counts twice; what is dropped is counted by the server."""
+def test_key_count_deduplicates_only_a_bounded_number_of_keys(monkeypatch):
+    """Beyond that bound, a key that SCAN repeats is counted twice. Real deletions are counted by the server."""
     monkeypatch.setattr(invalidate, "KEPT", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)
     target = {"family": "message", "pattern": "message:{message_id}", "values": {}}

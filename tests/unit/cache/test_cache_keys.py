@@ -1,4 +1,4 @@
-"""Key patterns: what they match, and whether two of them match one key."""
+"""Key patterns: matching, substitution, and overlap between two patterns."""
 
 import random
 import re
@@ -24,19 +24,19 @@ OVERLAPS = [
 ]
 
 
-@pytest.mark.parametrize(("one", "other", "both"), OVERLAPS)
-def test_overlap(one, other, both):
+@pytest.mark.parametrize(("one", "other", "overlaps"), OVERLAPS)
+def test_finds_a_key_that_matches_two_overlapping_patterns(one, other, overlaps):
     for first, second in ((one, other), (other, one)):
         key = overlap(Pattern(first), Pattern(second))
-        assert (key is not None) == both
-        if both:
+        assert (key is not None) == overlaps
+        if overlaps:
             for text in (first, second):
                 assert re.fullmatch(Pattern(text).regex(), key.encode()), (text, key)
 
 
-def test_overlap_agrees_with_what_random_patterns_match():
+def test_pattern_overlap_agrees_with_brute_force():
     """Two patterns of a small alphabet overlap exactly when some short key matches both."""
-    dice = random.Random(5)
+    rng = random.Random(5)
     keys = [""]
     for _ in range(6):
         keys += [key + letter for key in keys[-(3**6) :] for letter in "ab:"]
@@ -44,24 +44,24 @@ def test_overlap_agrees_with_what_random_patterns_match():
     for _ in range(300):
         texts = []
         for _each in range(2):
-            parts = [dice.choice(["a", "b", ":", "{x}"]) for _ in range(dice.randint(1, 4))]
+            parts = [rng.choice(["a", "b", ":", "{x}"]) for _ in range(rng.randint(1, 4))]
             texts.append("".join(parts).replace("{x}{x}", "{x}").replace("{x}{x}", "{x}"))
         one, other = (Pattern(text) for text in texts)
-        some = any(
+        has_common_key = any(
             re.fullmatch(one.regex(), key.encode()) and re.fullmatch(other.regex(), key.encode()) for key in keys
         )
-        assert (overlap(one, other) is not None) == some, texts
+        assert (overlap(one, other) is not None) == has_common_key, texts
 
 
 @pytest.mark.parametrize(
     "text", ["user:{Id}", "user:{", "a}", "{a}{b}", "{a}*", "{}", "{a-b}", "{<a}", "{<A>}", "{a>}"]
 )
-def test_a_wrong_pattern_says_so(text):
+def test_rejects_invalid_key_pattern(text):
     with pytest.raises(ValueError, match=r"^\[CACHE_PATTERN_"):
         Pattern(text)
 
 
-def test_a_key_belongs_to_one_family():
+def test_classifies_keys_by_family():
     policy = {"families": {"one": {"key": "one:{id}"}, "page": {"key": "c:{a}:{b}:{limit}"}, "only": {"key": "only"}}}
     families = Families(policy)
     found = {key: families.of(key) for key in (b"one:7", b"one:", b"one:7:8", b"c:1:2:3", b"only", b"onlyx", b"\xff")}
@@ -76,7 +76,7 @@ def test_a_key_belongs_to_one_family():
     }
 
 
-def test_a_hash_tag_stands_in_braces():
+def test_hash_tag_placeholder_is_rendered_in_braces():
     pattern = Pattern("cart:{<user_id>}:items")
     assert pattern.names == ["user_id"] and pattern.filled({"user_id": 7}) == "cart:{7}:items"
     glob, regex = pattern.matcher({"user_id": 7})
@@ -84,13 +84,13 @@ def test_a_hash_tag_stands_in_braces():
     assert pattern.tag() == [("name", "user_id")] != Pattern("cart:{user_id}:items").tag()
 
 
-def test_what_is_filled_in_stands_for_itself():
+def test_substituted_values_are_escaped_in_glob_and_regex():
     glob, regex = Pattern("user_email:{email}:*").matcher({"email": "a*[x]?\\"})
     assert glob == "user_email:a\\*\\[x\\]\\?\\\\:*"
     assert regex.fullmatch(b"user_email:a*[x]?\\:anything:at all\n") and not regex.fullmatch(b"user_email:ab[x]?\\:1")
 
 
-def test_a_pattern_is_filled_in_as_far_as_there_are_values():
+def test_placeholders_without_values_stay_wildcards():
     pattern = Pattern("conversation:{user1}:{user2}:*")
     assert pattern.names == ["user1", "user2"]
     assert pattern.filled({"user1": 7}) == "conversation:7:{user2}:*"
@@ -101,7 +101,7 @@ def test_a_pattern_is_filled_in_as_far_as_there_are_values():
 
 
 @pytest.mark.parametrize(
-    ("text", "values", "more"),
+    ("text", "values", "is_open"),
     [
         ("online_users", {}, False),
         ("user:{id}", {}, True),
@@ -110,12 +110,12 @@ def test_a_pattern_is_filled_in_as_far_as_there_are_values():
         ("user:{id}:*", {"id": 7}, True),
     ],
 )
-def test_whether_a_pattern_is_more_than_one_key(text, values, more):
-    assert Pattern(text).open_with(values) is more
+def test_detects_whether_a_pattern_can_match_several_keys(text, values, is_open):
+    assert Pattern(text).open_with(values) is is_open
 
 
 @pytest.mark.parametrize(
-    ("text", "why"),
+    ("text", "message"),
     [
         ("{a}{b}", Message("CACHE_PATTERN_SEPARATOR_MISSING", ["{a}", "{b}"])),
         ("a:*{b}", Message("CACHE_PATTERN_SEPARATOR_MISSING", ["*", "{b}"])),
@@ -123,11 +123,11 @@ def test_whether_a_pattern_is_more_than_one_key(text, values, more):
         ("a}", Message("CACHE_PATTERN_INVALID_PLACEHOLDER", "'}'")),
     ],
 )
-def test_what_is_wrong_with_a_pattern(text, why):
+def test_invalid_pattern_error_names_the_placeholder(text, message):
     with pytest.raises(ValueError) as error:
         Pattern(text)
-    assert str(error.value) == why
+    assert str(error.value) == message
 
 
-def test_families_that_are_none_have_no_key():
+def test_no_key_has_a_family_under_an_empty_policy():
     assert Families({"families": {}}).of(b"a") is None

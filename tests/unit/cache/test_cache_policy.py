@@ -1,7 +1,7 @@
-"""What the check says of key families: each file of cases/cache/policy is one case.
+"""Validation of key families, and the cache role's model. Each file in cases/cache/policy is one case.
 
-`says` are the variables of a deployment, or `hosts` those of each of its hosts; `errors` are codes and values, in
-order; `cluster` is the Citus of the inventory. The last tests cover the role's model.
+`says` has the variables of a deployment, or `hosts` has them for each host. `errors` are message codes with their
+values, in order. `cluster` is the inventory's Citus cluster.
 """
 
 from pathlib import Path
@@ -22,9 +22,9 @@ BASELINE = cache_policy.BASELINE
 
 
 def hosts_of(case):
-    told = case.get("hosts") or {"a": case.get("says", {})}
+    variables_by_host = case.get("hosts") or {"a": case.get("says", {})}
     origins = {tuple(key.split(" ")): place for key, place in case.get("origins", {}).items()}
-    return [cache_policy.Host(name, "cache", values, origins, {}) for name, values in told.items()]
+    return [cache_policy.Host(name, "cache", values, origins, {}) for name, values in variables_by_host.items()]
 
 
 def check(hosts, cluster=None):
@@ -32,7 +32,7 @@ def check(hosts, cluster=None):
 
 
 @CASES.each
-def test_check(path):
+def test_cache_policy_errors_match_case_file(path):
     case = CASES.read(path)
     policies, errors = check(hosts_of(case), case.get("cluster"))
     assert errors == expected(case.get("errors"))
@@ -42,11 +42,11 @@ def test_check(path):
         assert {key: found[key] for key in family} == family
 
 
-def test_there_are_cases():
+def test_cache_policy_case_files_exist():
     assert len(CASES) >= 12
 
 
-def test_the_baseline_is_the_guides():
+def test_baseline_key_families_match_the_setup_guide():
     policies, errors = check(hosts_of({}))
     assert errors == []
     families = policies["cache"]["families"]
@@ -78,25 +78,25 @@ def test_a_deployment_without_families_has_no_policy():
 
 
 CITUS = {"host": "db1", "port": 6432, "name": "chat", "ca": "/srv/ca.crt"}
-BY_CITUS = {**CITUS, "sslmode": "verify-full", "sslrootcert": "/srv/ca.crt", "user": ""}
-del BY_CITUS["ca"]
+CITUS_DATABASE = {**CITUS, "sslmode": "verify-full", "sslrootcert": "/srv/ca.crt", "user": ""}
+del CITUS_DATABASE["ca"]
 
 
 @pytest.mark.parametrize(
     ("own", "cluster", "found"),
     [
         ({"host": "db9"}, {}, {"host": "db9", "port": 5432, "sslmode": "require", "sslrootcert": "", "user": ""}),
-        (None, CITUS, BY_CITUS),
-        ({"host": "db1", "user": "reader"}, CITUS, {**BY_CITUS, "user": "reader"}),
-        # another server than that of the inventory has another certificate too
+        (None, CITUS, CITUS_DATABASE),
+        ({"host": "db1", "user": "reader"}, CITUS, {**CITUS_DATABASE, "user": "reader"}),
+        # A server outside the inventory does not use the Citus CA.
         ({"host": "db9"}, CITUS, {"host": "db9", "port": 5432, "sslmode": "require", "sslrootcert": "", "user": ""}),
     ],
 )
-def test_where_queries_go(own, cluster, found):
+def test_warming_database_defaults_to_the_citus_cluster(own, cluster, found):
     assert cache_warming.database({"cache_warm_database": own}, cluster) == found
 
 
-# -- what the role makes of it
+# -- The role's model
 
 FILE, QUERY = {"file": "/srv/warm/a.jsonl"}, {"sql": "SELECT 1 AS id, 2 AS value"}
 PRIMARY = {"role": "primary", "slots": ["0-16383"]}

@@ -1,8 +1,8 @@
-"""What a report says: its advice by cases/cache/advice, its numbers, its page, and who is walked.
+"""The cache report: advice, key statistics, the choice of the instance to scan, and the output formats.
 
-A case lays `instance`, `families` and `unknown` over a cache in which all is well; `advice` are the findings, the most
-important first, `severity`, `title`, `evidence` and `do` are those of the first. Each text is given as the list of
-values that it contains.
+Each file in cases/cache/advice is one case. `instance`, `families` and `unknown` override a healthy cache. `advice`
+lists the findings, most important first; `severity`, `title`, `evidence` and `do` describe the first. Each text is
+given as the list of values that it contains.
 """
 
 import html.parser
@@ -51,8 +51,8 @@ class Text(Message):
         return super().__eq__(f"[{self.code}] {other}")
 
 
-def well():
-    """A report in which nothing is wrong."""
+def healthy_observations():
+    """Return the observations of a cache without findings."""
     held = {"keys": 1000, "bytes": 100_000, "without_ttl": 0, "biggest": [{"key": "user_profile:1", "bytes": 100}]}
     family = {**held, **FAMILY, "samples": {}, "over_ttl": 0, "wrong_type": 0, "types": {"string": 1000}}
     unknown = {"keys": 0, "bytes": 0, "without_ttl": 0, "biggest": [], "samples": {}, "patterns": []}
@@ -101,8 +101,10 @@ def well():
     }
 
 
-def made(case):
-    found = deep_merge(well(), {key: case[key] for key in ("instance", "families", "unknown") if key in case})
+def build_observations(case):
+    found = deep_merge(
+        healthy_observations(), {key: case[key] for key in ("instance", "families", "unknown") if key in case}
+    )
     parts = [*found["families"].values(), found["unknown"]]
     database = {name: sum(part[name] for part in parts) for name in ("keys", "bytes", "without_ttl")}
     database |= {"db": 0, "families": found["families"], "unknown": found["unknown"]}
@@ -110,9 +112,9 @@ def made(case):
 
 
 @CASES.each
-def test_advice(path):
+def test_cache_advice_matches_case_file(path):
     case = CASES.read(path)
-    found = advise(made(case))
+    found = advise(build_observations(case))
     assert [finding["id"] for finding in found] == case["advice"]
     if "severity" in case:
         assert found[0]["severity"] == case["severity"]
@@ -128,7 +130,7 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
 
 
 @pytest.mark.parametrize(
-    ("name", "below", "beyond"),
+    ("name", "below", "above"),
     [
         ("memory_near_limit", {"used_memory": 89}, {"used_memory": 90}),
         *[
@@ -197,9 +199,9 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ("persistence", {"fork_usec": 200_000, "snapshots": ""}, {"fork_usec": 200_000, "snapshots": "", "aof": 1}),
     ],
 )
-def test_a_finding_begins_at_its_limit(name, below, beyond):
-    assert name not in [each["id"] for each in advise(made({"instance": below}))]
-    assert name in [each["id"] for each in advise(made({"instance": beyond}))]
+def test_instance_finding_starts_at_its_threshold(name, below, above):
+    assert name not in [each["id"] for each in advise(build_observations({"instance": below}))]
+    assert name in [each["id"] for each in advise(build_observations({"instance": above}))]
 
 
 BIG = [{"key": "user_profile:1", "bytes": 100 << 10}]
@@ -207,7 +209,7 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
 
 
 @pytest.mark.parametrize(
-    ("name", "below", "beyond"),
+    ("name", "below", "above"),
     [
         ("ttl_missing", {"without_ttl": 10}, {"without_ttl": 11}),
         ("ttl_over", {"over_ttl": 10}, {"over_ttl": 11}),
@@ -221,44 +223,44 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ],
     ],
 )
-def test_a_finding_of_keys_begins_at_its_limit(name, below, beyond):
-    for change, found in ((below, False), (beyond, True)):
-        report = made({"families": {"user_profile": change}})
+def test_key_finding_starts_at_its_threshold(name, below, above):
+    for change, found in ((below, False), (above, True)):
+        report = build_observations({"families": {"user_profile": change}})
         assert (name in [each["id"] for each in advise(report)]) == found
 
 
-def test_keys_of_no_family_are_found_beyond_one_in_a_hundred():
+def test_reports_unknown_keys_above_one_percent():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
-        report = made({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
+        report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
         assert ("unknown" in [each["id"] for each in advise(report)]) == found
 
 
-def test_each_finding_has_a_case():
+def test_every_finding_is_covered_by_a_case_file():
     summary = {name for case in CASES.read_all().values() for name in case["advice"]}
     text = "".join((ROOT / f"plugins/plugin_utils/cache/advice{part}.py").read_text("utf-8") for part in ("", "_keys"))
-    made_of = set(re.findall(r"finding\(\s*\"(\w+)\"", text))
-    assert len(made_of) >= 18
-    assert made_of <= summary
+    implemented = set(re.findall(r"finding\(\s*\"(\w+)\"", text))
+    assert len(implemented) >= 18
+    assert implemented <= summary
 
 
-# -- keys
+# -- Key statistics
 
 
-def counted(*keys):
+def summarize_keys(*keys):
     tally = Tally(POLICY, Families(POLICY))
     tally.add(keys)
     return tally.summary()
 
 
-def test_a_key_that_ends_now_has_a_time_to_live():
-    family = counted((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string"))["families"]
+def test_key_with_zero_ttl_does_not_count_as_persistent():
+    family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string"))["families"]
     assert family["user_profile"]["tenths"] == [1, *[0] * 9] and family["user_profile"]["without_ttl"] == 1
     assert family["user_profile"]["samples"]["without_ttl"] == ["user_profile:2"]
 
 
-def test_keys_are_held_against_the_policy():
-    found = counted(
+def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
+    found = summarize_keys(
         (b"user_profile:1", 1_800_000, 100, "string"),
         (b"user_profile:2", 1, 100, "string"),
         (b"user_profile:3", 1_801_000, 100, "string"),
@@ -279,25 +281,25 @@ def test_keys_are_held_against_the_policy():
     assert found["keys"] == 6 and found["bytes"] == 1150
 
 
-def test_the_biggest_five_keys_and_the_first_three_samples_are_kept():
+def test_keeps_the_five_biggest_keys_and_three_samples():
     sizes = [10, 70, 30, 50, 20, 60, 40]
     keys = [(b"user_profile:%d" % size, -1, size, "string") for size in sizes]
-    family = counted(*keys)["families"]["user_profile"]
+    family = summarize_keys(*keys)["families"]["user_profile"]
     assert [each["bytes"] for each in family["biggest"]] == [70, 60, 50, 40, 30]
     assert family["samples"]["without_ttl"] == [f"user_profile:{size}" for size in sizes[:3]]
     assert (family["keys"], family["bytes"], family["without_ttl"]) == (7, 280, 7)
 
 
-def test_twenty_patterns_of_no_family_are_told_the_most_frequent_first():
+def test_reports_the_twenty_most_frequent_unknown_patterns():
     letters = "abcdefghijklmnopqrstu"
     keys = [(f"{letter}:{number}".encode(), 5, 10, "string") for letter in letters for number in (1, 2)]
-    found = counted(*keys, (b"u:3", 5, 10, "string"))["unknown"]
+    found = summarize_keys(*keys, (b"u:3", 5, 10, "string"))["unknown"]
     patterns = found["patterns"]
     assert [each["pattern"] for each in patterns] == ["u:<n>", *[f"{letter}:<n>" for letter in letters[:19]]]
     assert patterns[0] == {"pattern": "u:<n>", "keys": 3, "bytes": 30, "example": "u:1"}
 
 
-def test_a_family_of_any_type_has_no_wrong_one():
+def test_family_of_type_any_accepts_every_type():
     policy = {"families": {"user_profile": {**FAMILY, "type": "any"}}}
     tally = Tally(policy, Families(policy))
     tally.add(
@@ -307,7 +309,7 @@ def test_a_family_of_any_type_has_no_wrong_one():
     assert (family["wrong_type"], family["samples"], family["types"]) == (0, {}, {"string": 1, "hash": 2})
 
 
-def test_patterns_without_end_do_not_fill_the_memory():
+def test_number_of_tracked_unknown_patterns_is_bounded():
     tally = Tally(POLICY, Families(POLICY))
     letters = str.maketrans("0123456789", "abcdefghij")
     tally.add([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
@@ -326,11 +328,11 @@ def test_patterns_without_end_do_not_fill_the_memory():
         (b"x" * 500, "x" * 120 + "...", "x" * 120 + "..."),
     ],
 )
-def test_keys_are_shown_as_one_line(key, shown, shape):
+def test_key_names_are_escaped_truncated_and_generalized(key, shown, shape):
     assert names.shown(key) == shown and names.shape(key) == shape
 
 
-# -- who is walked
+# -- Choosing the instance to scan
 
 NODES = [{"host": f"redis{number}", "address": f"192.0.2.{number}", "port": 6379} for number in (1, 2, 3)]
 REPLICA = {"role": "slave", "master_link_status": "up", "master_host": "192.0.2.1", "master_port": 6379}
@@ -342,71 +344,71 @@ def online(number, **other):
 
 
 @pytest.mark.parametrize(
-    ("says", "me", "in_sync", "mine", "why"),
+    ("replication_info", "me", "in_sync", "is_elected", "reason"),
     [
         (PRIMARY, "redis1", (), True, Text("redis1")),
         (PRIMARY, "redis1", ("redis3",), False, Text("redis1")),
-        # in its list, and of no deployment
+        # A connected replica that is not a member of the deployment.
         ({**PRIMARY, **online(9)}, "redis1", (), True, Text("redis1")),
         (REPLICA, "redis2", (), True, Text("redis2")),
         (REPLICA, "redis3", ("redis2",), False, Text("redis2", "redis3")),
-        # redis2 answers, and has no link
+        # redis2 responds, but its replication link is down.
         (REPLICA, "redis3", (), True, Text("redis3")),
         ({**REPLICA, "master_link_status": "down"}, "redis2", ("redis3",), False, Text("redis2")),
         ({**REPLICA, "master_sync_in_progress": 1}, "redis2", ("redis3",), False, Text("redis2")),
     ],
 )
-def test_the_first_replica_that_has_its_data_is_walked(says, me, in_sync, mine, why):
-    found = election.elect(says, me, NODES, lambda node: node["host"] in in_sync)
-    assert found.mine == mine and found.why == why
+def test_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
+    found = election.elect(replication_info, me, NODES, lambda node: node["host"] in in_sync)
+    assert found.mine == is_elected and found.why == reason
 
 
 @pytest.mark.parametrize(
-    ("says", "me", "up", "mine", "why"),
+    ("replication_info", "me", "up", "is_elected", "reason"),
     [
         (PRIMARY, "redis1", (), True, Text("redis1", "redis2")),
         ({**PRIMARY, **online(2)}, "redis1", (), False, Text("redis1")),
-        # redis3 yields to redis2, which answers
+        # redis3 defers to redis2, which responds.
         ({**PRIMARY, **online(3)}, "redis1", ("redis2",), True, Text("redis1", "redis2")),
         ({**PRIMARY, **online(2, state="wait_bgsave")}, "redis1", (), True, Text("redis1", "redis2")),
         ({**PRIMARY, **online(2, offset=0)}, "redis1", (), True, Text("redis1", "redis2")),
         (REPLICA, "redis2", (), True, Text("redis2")),
         (REPLICA, "redis3", ("redis2",), False, Text("redis2", "redis3")),
-        # the primary comes before it and answers, and is no replica
+        # redis1 is earlier in the list and responds, but is the primary.
         (REPLICA, "redis3", ("redis1",), True, Text("redis3")),
     ],
 )
-def test_without_a_password_for_the_others_there_is_always_one(says, me, up, mine, why):
-    found = election.elect(says, me, NODES, is_up=lambda node: node["host"] in up)
-    assert found.mine == mine and found.why == why
+def test_elects_an_instance_to_scan_without_credentials_for_peers(replication_info, me, up, is_elected, reason):
+    found = election.elect(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
+    assert found.mine == is_elected and found.why == reason
 
 
 @pytest.mark.parametrize(
-    ("says", "fits"),
+    ("replication_info", "is_in_sync"),
     [(REPLICA, True), ({**REPLICA, "master_link_status": "down"}, False), (PRIMARY, False), (None, False)],
 )
-def test_another_node_is_asked_by_the_password(monkeypatch, says, fits):
+def test_sync_probe_accepts_only_an_authenticated_connected_replica(monkeypatch, replication_info, is_in_sync):
     def connect(addresses, port, password, user, seconds):
         assert (addresses, port, password, user) == (["192.0.2.2"], 6379, "secret", None)
-        if not says:
+        if not replication_info:
             raise connection.redis.AuthenticationError("WRONGPASS")
-        return types.SimpleNamespace(info=lambda _section: says)
+        return types.SimpleNamespace(info=lambda _section: replication_info)
 
     monkeypatch.setattr(connection, "connect", connect)
     monkeypatch.setattr(election, "answers", lambda _node: True)
-    assert election.sync_probe("secret")(NODES[1]) == fits
+    assert election.sync_probe("secret")(NODES[1]) == is_in_sync
     monkeypatch.setattr(election, "answers", lambda _node: False)
     assert not election.sync_probe("secret")(NODES[1])
 
 
-def test_an_address_in_another_spelling_is_the_same():
+def test_election_normalizes_ipv6_addresses():
     nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
     assert election.elect(replica, "redis2", nodes, is_up=lambda _node: True).mine
     assert not election.elect({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
 
 
-def test_a_single_server_is_walked():
+def test_scans_the_primary_if_it_is_the_only_server():
     assert election.elect({"role": "master"}, "redis1", NODES[:1]) == election.Election(True, "primary", Text("redis1"))
 
 
@@ -420,7 +422,7 @@ def test_a_single_server_is_walked():
         ("", "", None),
     ],
 )
-def test_the_deployment_that_is_meant(named, policies, found):
+def test_report_uses_the_named_or_the_only_deployment(named, policies, found):
     deployment, errors = cache_members.request("cache_report", named, dict.fromkeys(policies.split(), {}))
     assert deployment == found and bool(errors) == (found is None)
 
@@ -433,20 +435,20 @@ def test_the_deployment_that_is_meant(named, policies, found):
         ("", "", Message("CACHE_NO_FAMILIES")),
     ],
 )
-def test_a_deployment_that_is_not_meant_is_told(named, policies, error):
+def test_rejects_unknown_or_ambiguous_deployment(named, policies, error):
     assert cache_members.request("cache_report", named, dict.fromkeys(policies.split(), {})) == (None, [error])
 
 
-def test_the_instances_of_a_deployment_are_where_others_reach_them():
+def test_lists_the_announced_addresses_of_a_deployment():
     at = {"address": "10.0.0.1", "port": 6379}
     instances = {"a": {"deployment": "cache", "at": at}, "b": {"deployment": "sessions", "at": {**at, "port": 6380}}}
     assert cache_members.nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
 
 
-# -- facts
+# -- Server statistics
 
 
-def test_slow_commands_are_told_without_values():
+def test_slow_log_entries_omit_argument_values():
     entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
     assert facts._slow(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
     assert "secret" not in str(facts._slow(entry))
@@ -455,14 +457,14 @@ def test_slow_commands_are_told_without_values():
     assert "secret" not in str(facts._slow(entry))
 
 
-def test_lookups_of_a_walk_are_not_those_of_the_application():
+def test_hit_count_excludes_lookups_by_the_scan():
     info = {"keyspace_hits": 500, "cmdstat_pttl": {"calls": 200}, "cmdstat_type": {"calls": 200}}
     assert facts.hits(info) == 100
     assert facts.rate(1, 3) == 0.25 and facts.rate(0, 0) is None
 
 
-def test_metrics_are_what_the_walk_found():
-    one = counted((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
+def test_metrics_sum_the_scan_results_of_all_databases():
+    one = summarize_keys((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
     found = {"walk": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
     lines = metrics.text(found, POLICY, 1000.7).splitlines()
     assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200' in lines
@@ -504,12 +506,12 @@ def test_metrics_are_what_the_walk_found():
         (cache_said.plural(2000, "key"), "2,000 keys"),
     ],
 )
-def test_numbers_are_read_by_people(summary, text):
+def test_formats_sizes_percentages_and_durations(summary, text):
     assert summary == text
 
 
-def refuses(error):
-    """A client that takes SCAN and what is asked of keys, and answers all else with an error."""
+def make_denying_client(error):
+    """Return a fake client that supports SCAN and key lookups, and raises `error` for other commands."""
 
     def execute_command(*_words):
         raise error
@@ -534,24 +536,24 @@ def refuses(error):
         redis.ResponseError("unknown command 'EVALSHA_RO', with args beginning with: "),
     ],
 )
-def test_where_scripts_are_refused_keys_are_asked_by_plain_commands(error):
-    client = refuses(error)
-    walked = walk.Scan(client, 20000)
-    assert list(walked.pages_of(client)) == [[(b"a", 1000, 50, "string")]] and walked.by == "commands"
+def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
+    client = make_denying_client(error)
+    scan = walk.Scan(client, 20000)
+    assert list(scan.pages_of(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
 
 
-def test_a_server_without_slow_log_and_latency_is_told_of_all_the_same():
-    client = refuses(redis.ResponseError("unknown command 'SLOWLOG'"))
+def test_report_tolerates_missing_slowlog_and_latency_commands():
+    client = make_denying_client(redis.ResponseError("unknown command 'SLOWLOG'"))
     assert facts.slow_log(client) == {"entries": 0, "newest": []}
     summary = facts.latency(client)
     assert (summary["threshold"], summary["events"], summary["doctor"]) == (0, [], "")
 
 
-# -- a host without python3-redis
+# -- Hosts without python3-redis
 
 
-def test_the_programs_can_be_loaded_without_redis(tmp_path):
-    """As a host has them: these files and no others, and no library."""
+def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
+    """Use only the files that are installed on a host."""
     for file in program_files(str(tmp_path / "cistern"), "cache"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
@@ -566,32 +568,32 @@ def test_the_programs_can_be_loaded_without_redis(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["cache_report", "cache_invalidate"])
-def test_a_module_says_that_redis_is_missing(monkeypatch, name):
+def test_module_reports_that_redis_py_is_missing(monkeypatch, name):
     module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-    said = []
+    reported = []
 
     class Fake:
         def __init__(self, **_options):
             self.exit_json = self.fail_json = self.end
 
         def end(self, **summary):
-            said.append(summary.get("why") or summary["msg"])
+            reported.append(summary.get("why") or summary["msg"])
             raise SystemExit
 
     monkeypatch.setattr(module, "AnsibleModule", Fake)
     monkeypatch.setattr(connection, "redis", None)
     with pytest.raises(SystemExit):
         module.main()
-    assert said == [connection.MISSING]
+    assert reported == [connection.MISSING]
 
 
-# -- the pages
+# -- HTML and terminal output
 
 
-def whole(case):
+def build_report(case):
     walk = {"keys": 1000, "pages": 32, "seconds": 0.1, "rate": 20000, "server_seconds": 0.004, "by": "script"}
     walk["page_seconds"] = 1e-4
-    found = made(case)
+    found = build_observations(case)
     summary = {
         "redis1": {"why": "", "role": "primary", "walked": False, "facts": found["instances"]["redis1"]},
         "redis2": {"why": "redis2 is a replica", "role": "replica", "walked": True, "facts": {}},
@@ -602,7 +604,7 @@ def whole(case):
 
 
 class Page(html.parser.HTMLParser):
-    """The tags that are open, the names of all of them, and the text."""
+    """Parses a page into its unclosed tags, all tag names, and its text."""
 
     VOID = ("meta",)
 
@@ -627,20 +629,20 @@ class Page(html.parser.HTMLParser):
         self.text.append(data)
 
 
-def test_the_bars_of_a_family_are_tenths_of_its_time_to_live():
+def test_ttl_histogram_buckets_are_tenths_of_the_family_ttl():
     found = cache_html.heights({"ttl": 100, "tenths": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0})
     assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
     assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
-def test_a_bar_of_a_few_keys_is_seen():
+def test_small_histogram_buckets_have_a_minimum_height():
     found = cache_html.heights({"ttl": 10, "tenths": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000})
     assert [each["height"] for each in found] == [2, 2, 4, *[0] * 8, 40]
     found = cache_html.heights({"ttl": 10, "tenths": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0})
     assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
 
 
-def test_families_share_a_bar_by_their_memory():
+def test_memory_bar_is_divided_by_family_size():
     family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     found = cache_html.parts(
         {
@@ -660,38 +662,38 @@ def test_families_share_a_bar_by_their_memory():
     assert [len(each["bars"]) for each in found] == [12, 12]
 
 
-def test_a_histogram_is_a_line_of_bars():
+def test_terminal_histogram_uses_block_characters():
     assert cache_pages.bars([0, 8, 4, 1]) == "·█▅▂"
     assert cache_pages.bars([0, 0]) == ""
 
 
-def test_each_family_has_a_colour_as_long_as_there_are_some_and_the_rest_has_that_of_the_rest():
+def test_ten_largest_families_get_their_own_colour():
     family = {"keys": 1, "tenths": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
     many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
-    of_none = {"keys": 1, "bytes": 10}
-    found = cache_html.parts({"families": many, "unknown": of_none, "bytes": 200})
+    unknown_keys = {"keys": 1, "bytes": 10}
+    found = cache_html.parts({"families": many, "unknown": unknown_keys, "bytes": 200})
     assert [each["colour"] for each in found] == [*range(1, 11), 0, 0, 0]
-    assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == of_none
+    assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == unknown_keys
     assert [each["begins"] for each in found[:3]] == [0, 10, 19.5] and found[-1]["bars"] == []
 
 
-def test_a_walk_that_took_no_time_has_no_rate():
-    walked = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "why": "it is alone"}
-    assert cache_pages.scan_text(walked) == Text("a", walked["why"], "0.0 s", 0)
-    assert cache_pages.scan_text(walked) != cache_pages.scan_text({**walked, "role": "replica"})
-    walked = {**walked, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.scan_text(walked) == (Text("a", walked["why"], "2.0 s", 4, "500 µs"))
+def test_scan_summary_handles_zero_duration():
+    scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "why": "it is alone"}
+    assert cache_pages.scan_text(scan) == Text("a", scan["why"], "0.0 s", 0)
+    assert cache_pages.scan_text(scan) != cache_pages.scan_text({**scan, "role": "replica"})
+    scan = {**scan, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
+    assert cache_pages.scan_text(scan) == (Text("a", scan["why"], "2.0 s", 4, "500 µs"))
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"
 
 
-def test_a_page_is_whole_and_takes_hostile_keys_as_text():
+def test_html_report_is_well_formed_and_escapes_key_names():
     unknown = {"keys": 60, "bytes": 9, "biggest": [{"key": HOSTILE, "bytes": 9}]}
     unknown["patterns"] = [{"pattern": HOSTILE, "keys": 60, "bytes": 9, "example": HOSTILE}]
     family = {"biggest": [{"key": HOSTILE, "bytes": 300_000}], "without_ttl": 30, "samples": {"without_ttl": [HOSTILE]}}
     slow = {"entries": 1, "newest": [{"at": 990, "usec": 20000, "command": f"get {HOSTILE}"}]}
-    report = whole({"unknown": unknown, "families": {"user_profile": family}, "instance": {"slow_log": slow}})
+    report = build_report({"unknown": unknown, "families": {"user_profile": family}, "instance": {"slow_log": slow}})
     page = Page(cache_html.page(report, TEMPLATE))
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
@@ -699,26 +701,26 @@ def test_a_page_is_whole_and_takes_hostile_keys_as_text():
     assert report["instances"]["redis3"]["why"] in text
 
 
-def test_a_page_of_an_empty_cache_is_whole():
+def test_html_report_of_an_empty_cache_is_well_formed():
     family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "tenths": [0] * 10}
-    report = whole({"families": {"user_profile": family}})
+    report = build_report({"families": {"user_profile": family}})
     page = Page(cache_html.page(report, TEMPLATE))
     assert page.open == [] and report["advice"] == []
     assert ["user_profile", "0"] in [line.split()[:2] for line in cache_pages.lines(report)]
 
 
-def test_what_redis_6_0_does_not_say_is_unknown():
-    report = whole({"instance": {"version": "6.0.16", "maxclients": None}})
+def test_maxclients_is_shown_as_unknown_on_redis_6_0():
+    report = build_report({"instance": {"version": "6.0.16", "maxclients": None}})
     page = Page(cache_html.page(report, TEMPLATE))
     assert "None" not in page.text[page.text.index("20") + 1]
     assert any("20/?" in line for line in cache_pages.lines(report))
 
 
 @pytest.mark.parametrize("broken", ["page", "folder"])
-def test_the_terminal_is_told_when_the_page_cannot_be_written(monkeypatch, tmp_path, broken):
+def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monkeypatch, tmp_path, broken):
     action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
     (tmp_path / "file").write_text("in the way")
-    report = whole({})
+    report = build_report({})
     monkeypatch.setattr(action.cache_pages, "report", lambda *_words: report)
     if broken == "page":
         monkeypatch.setattr(action.cache_html, "page", lambda *_words: 1 / 0)
@@ -733,18 +735,18 @@ def test_the_terminal_is_told_when_the_page_cannot_be_written(monkeypatch, tmp_p
     summary = plugin.execute(args, {})
     assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
     assert lines == list(cache_pages.lines(report))
-    # the other file is there all the same
+    # The JSON file is still written.
     assert broken == "folder" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == report
 
 
-def test_the_terminal_stands_in_columns():
-    lines = list(cache_pages.lines(whole({})))
+def test_terminal_report_columns_are_aligned():
+    lines = list(cache_pages.lines(build_report({})))
     head = next(number for number, line in enumerate(lines) if line.startswith("user_profile")) - 2
     assert len(lines[head]) == len(lines[head + 2]) == len(lines[head + 1])
     assert Message("HOST_UNREACHABLE", "redis3", "SSH timed out") in lines
 
 
-def test_a_table_has_its_first_column_on_the_left():
+def test_table_aligns_the_first_column_left_and_the_others_right():
     assert cache_pages.table(("pattern", "keys"), [("a:<n>", "1,200"), ("b", "7")]) == [
         "pattern   keys",
         "--------------",
@@ -754,8 +756,8 @@ def test_a_table_has_its_first_column_on_the_left():
     assert cache_pages.table(("a", "role"), [("10", "x")], left=(1,)) == [" a  role", "--------", "10  x"]
 
 
-def test_a_database_is_named_where_there_are_several():
-    report = whole({"families": {"user_profile": {"without_ttl": 500}}})
+def test_database_number_is_shown_only_if_there_are_several():
+    report = build_report({"families": {"user_profile": {"without_ttl": 500}}})
     [database] = report["databases"]
     single = {**report, "databases": [{**database, "db": 13}]}
     both = {**report, "databases": [{**database, "db": 13}, {**database, "db": 14}]}
@@ -768,7 +770,7 @@ def test_a_database_is_named_where_there_are_several():
 
 def test_terminal_report_contains_all_values():
     big = [{"key": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
-    strange = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
+    unknown_biggest = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
     slow = [{"at": 990, "usec": 20000 + 1000 * number, "command": f"get {number}"} for number in range(4)]
     interval = {"hits": 500, "misses": 500, "hit_rate": 0.5}
     numbers = {"fragmentation": None, "hit_rate": 0.987, "evicted": 1200, "expired": 5, "rejected": 2}
@@ -782,18 +784,24 @@ def test_terminal_report_contains_all_values():
                 "wrong_type": 2,
                 "types": {"string": 998, "hash": 2},
             },
-            "news": {**well()["families"]["user_profile"], "bytes": 0, "keys": 0, "biggest": [], "tenths": [0] * 10},
+            "news": {
+                **healthy_observations()["families"]["user_profile"],
+                "bytes": 0,
+                "keys": 0,
+                "biggest": [],
+                "tenths": [0] * 10,
+            },
         },
         "unknown": {
             "keys": 7,
             "bytes": 10_000,
             "without_ttl": 1,
-            "biggest": strange,
+            "biggest": unknown_biggest,
             "patterns": [{"pattern": "x:<n>", "keys": 7, "bytes": 10_000}],
         },
         "instance": {**numbers, "interval": interval, "slow_log": {"entries": 4, "newest": slow}},
     }
-    report = {**whole(case), "taken": "2026-01-02T03:04:05Z"}
+    report = {**build_report(case), "taken": "2026-01-02T03:04:05Z"}
     assert [finding["id"] for finding in report["advice"]] == ["types", "slow", "misses", "connections"]
     expected = [
         Text("cache", "2026-01-02 03:04:05"),
@@ -816,11 +824,11 @@ def test_terminal_report_contains_all_values():
     assert Text("user_profile:4") not in lines and Text("redis1", "get 3") not in lines
 
 
-def test_a_report_is_json_and_says_its_schema():
-    report = whole({})
+def test_report_is_json_serializable_and_has_a_schema_version():
+    report = build_report({})
     assert json.loads(json.dumps(report)) == report and report["schema"] == cache_pages.SCHEMA
 
 
-def test_nobody_walked_is_told_with_the_reasons():
+def test_report_fails_with_the_reasons_if_no_instance_was_scanned():
     with raises(cache_pages.NothingScanned, "CACHE_HOST_EXCLUDED", "redis1", "--limit"):
         cache_pages.report("cache", POLICY, {"redis1": {"why": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})

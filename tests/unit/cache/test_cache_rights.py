@@ -1,15 +1,15 @@
-"""What the user of an application may do with its cache."""
+"""The ACL rules that an application gets for its key families."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy, rights
 
 
-def test_an_application_may_use_the_types_of_its_families():
+def test_application_acl_covers_only_the_keys_and_types_of_its_families():
     text, hashes = {"type": "string", "key": "a:{id}", "ttl": 1}, {"type": "hash", "key": "b:{<id>}", "ttl": 1}
-    of_the_guide = dict.fromkeys(policy.resolve_families({}))
-    rules = rights.of_application({**of_the_guide, "a": text, "b": hashes}, divided=False).split()
+    no_baseline = dict.fromkeys(policy.resolve_families({}))
+    rules = rights.of_application({**no_baseline, "a": text, "b": hashes}, divided=False).split()
     assert [rule for rule in rules if rule[0] == "~"] == ["~a:*", "~b:{*}"]
     assert "+@string" in rules and "+@hash" in rules and "+@list" not in rules and "+@read" not in rules
     assert rules.index("+@string") < rules.index("-@dangerous") < rules.index("+info")
-    assert "+@list" in rights.of_application({**of_the_guide, "a": {**text, "type": "any"}}, divided=False)
+    assert "+@list" in rights.of_application({**no_baseline, "a": {**text, "type": "any"}}, divided=False)
     assert "+cluster|slots" in rights.of_application({}, divided=True)
-    assert rights.of_application(None, divided=False) == "" == rights.of_application(of_the_guide, divided=False)
+    assert rights.of_application(None, divided=False) == "" == rights.of_application(no_baseline, divided=False)

@@ -1,4 +1,4 @@
-"""A cache that is a cluster: each of its servers has the keys of its own slots, and all of them are one cache."""
+"""Invalidation, warming and reports on a Redis Cluster, where each server holds only the keys of its slots."""
 
 import random
 import types
@@ -21,18 +21,18 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_h
 from messages import Message, codes_in
 from redis.crc import key_slot
 from test_cache_events import POLICY as GUIDE
-from test_cache_report import POLICY, TEMPLATE, Text, well
+from test_cache_report import POLICY, TEMPLATE, Text, healthy_observations
 
-TEXT = """\
+CLUSTER_NODES = """\
 aaa 192.0.2.1:6379@16379,name myself,master - 0 0 1 connected 0-5460 [7->-bbb] [9000-<-bbb]
 bbb 192.0.2.2:6379@16379 master - 0 1 2 connected 5461-10922
 ccc 192.0.2.3:6379@16379 master,fail - 0 1 3 disconnected 10923-16383
 ddd 192.0.2.2:6380@16380 slave aaa 0 1 1 connected
 eee 192.0.2.3:6380@16380 slave bbb 0 1 2 connected
 """
-OF_A_REPLICA = TEXT.replace("myself,", "").replace("slave aaa", "myself,slave aaa")
+REPLICA_VIEW = CLUSTER_NODES.replace("myself,", "").replace("slave aaa", "myself,slave aaa")
 
-# -- slots
+# -- Slots
 
 
 @pytest.mark.parametrize(
@@ -56,37 +56,37 @@ OF_A_REPLICA = TEXT.replace("myself,", "").replace("slave aaa", "myself,slave aa
         *("message:7", "message:{7}", "{7}:message"),
     ],
 )
-def test_the_slot_of_a_key_is_that_of_the_server(key):
+def test_key_slot_matches_redis_py_for_hash_tags(key):
     assert redis_slots.of_key(key.encode()) == key_slot(key.encode())
 
 
-def test_the_slot_of_any_bytes_is_that_of_the_server():
-    dice = random.Random(7)
+def test_key_slot_matches_redis_py_for_random_bytes():
+    rng = random.Random(7)
     for _number in range(2000):
-        key = bytes(dice.choice([0, 10, 13, 32, 123, 123, 125, 125, 200, 255]) for _each in range(dice.randint(0, 9)))
+        key = bytes(rng.choice([0, 10, 13, 32, 123, 123, 125, 125, 200, 255]) for _each in range(rng.randint(0, 9)))
         assert redis_slots.of_key(key) == key_slot(key), key
 
 
-def test_the_instances_that_hold_the_same_keys():
+def test_parses_shard_members_and_slot_ownership():
     expected = nodes.Shard("192.0.2.1 6379", ["192.0.2.1 6379", "192.0.2.2 6380"], ["0-5460"])
-    assert nodes.shard(TEXT) == expected == nodes.shard(OF_A_REPLICA)
-    its = nodes.held(TEXT)
-    assert (len(its.own), its.giving, its.getting) == (5461, {7}, {9000})
-    assert nodes.held(OF_A_REPLICA).own == set()
+    assert nodes.shard(CLUSTER_NODES) == expected == nodes.shard(REPLICA_VIEW)
+    ownership = nodes.held(CLUSTER_NODES)
+    assert (len(ownership.own), ownership.giving, ownership.getting) == (5461, {7}, {9000})
+    assert nodes.held(REPLICA_VIEW).own == set()
 
 
-def test_one_instance_of_each_shard_is_walked():
+def test_scan_candidates_are_limited_to_the_local_shard():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
-    assert [node["host"] for node in election.with_its_keys(deployment, nodes.shard(TEXT))] == ["a1", "b1"]
+    assert [node["host"] for node in election.with_its_keys(deployment, nodes.shard(CLUSTER_NODES))] == ["a1", "b1"]
     assert election.with_its_keys(deployment, None) == deployment
 
 
-# -- keys are dropped
+# -- Invalidation
 
 
 class Client:
-    """A node of TEXT, as a client of redis-py: a key is here, or answered for by another node."""
+    """A fake redis-py client for the local node of CLUSTER_NODES. Keys of other slots get MOVED or ASK."""
 
     def __init__(self, *keys):
         self.keys, self.calls = set(keys), []
@@ -106,10 +106,10 @@ class Client:
     def answer(self, before, words):
         if len(words) == 1:
             return True
-        its, slot = nodes.held(TEXT), redis_slots.of_key(words[1])
-        if slot not in its.own and not (slot in its.getting and before == "ASKING"):
+        ownership, slot = nodes.held(CLUSTER_NODES), redis_slots.of_key(words[1])
+        if slot not in ownership.own and not (slot in ownership.getting and before == "ASKING"):
             return redis.exceptions.MovedError(f"{slot} 192.0.2.2:6379")
-        if slot in its.giving and words[1] not in self.keys:
+        if slot in ownership.giving and words[1] not in self.keys:
             return redis.exceptions.AskError(f"{slot} 192.0.2.2:6379")
         here = words[1] in self.keys
         if words[0] == "UNLINK":
@@ -125,28 +125,30 @@ def key_in(slots):
     return next(key for key in (b"message:%d" % number for number in range(10**6)) if redis_slots.of_key(key) in slots)
 
 
-OWN, GIVEN, GOTTEN, STRAY = (key_in(slots) for slots in (range(100, 5000), {7}, {9000}, range(12000, 16000)))
+OWN, MIGRATING, IMPORTING, STRAY = (key_in(slots) for slots in (range(100, 5000), {7}, {9000}, range(12000, 16000)))
 
 
-def test_keys_are_dropped_where_their_slots_are():
-    """Also those on their way here; what a move has left behind is nobody's, and no other key is named."""
-    client = Client(OWN, GIVEN, GOTTEN, STRAY)
-    node = cache_node.Node(client, nodes.held(TEXT))
+def test_invalidates_keys_in_owned_and_importing_slots():
+    """Keys that a migration left in other slots are not counted or deleted."""
+    client = Client(OWN, MIGRATING, IMPORTING, STRAY)
+    node = cache_node.Node(client, nodes.held(CLUSTER_NODES))
     target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
     assert invalidate.count(node, target)[0] == 3
     assert invalidate.drop(node, target)[0] == 3 and client.keys == {STRAY}
 
 
-@pytest.mark.parametrize(("key", "count"), [(OWN, 1), (GIVEN, 1), (GOTTEN, 1), (STRAY, 0)])
-def test_a_single_key_is_asked_for_where_it_may_be(key, count):
+@pytest.mark.parametrize(("key", "count"), [(OWN, 1), (MIGRATING, 1), (IMPORTING, 1), (STRAY, 0)])
+def test_invalidates_a_single_key_only_in_owned_or_importing_slots(key, count):
     target = {"family": "message", "pattern": "message:{id}", "values": {"id": key.decode().partition(":")[2]}}
-    assert invalidate.drop(cache_node.Node(Client(key), nodes.held(TEXT)), target)[0] == count
-    assert invalidate.drop(cache_node.Node(Client(), nodes.held(TEXT)), target)[0] == 0
+    assert invalidate.drop(cache_node.Node(Client(key), nodes.held(CLUSTER_NODES)), target)[0] == count
+    assert invalidate.drop(cache_node.Node(Client(), nodes.held(CLUSTER_NODES)), target)[0] == 0
 
 
 @pytest.mark.parametrize("moved", [False, True])
-def test_slots_that_move_meanwhile_are_told(monkeypatch, moved):
-    views = iter([nodes.held(TEXT), nodes.held(TEXT.replace("[7->-bbb] ", "") if moved else TEXT)])
+def test_reports_slots_that_moved_during_invalidation(monkeypatch, moved):
+    views = iter(
+        [nodes.held(CLUSTER_NODES), nodes.held(CLUSTER_NODES.replace("[7->-bbb] ", "") if moved else CLUSTER_NODES)]
+    )
     client = types.SimpleNamespace(execute_command=lambda _word: [b"master"], dbsize=lambda: 0)
     monkeypatch.setattr(cache_invalidate.connection, "connect", lambda *_words, **_more: client)
     monkeypatch.setattr(cache_node, "held", lambda _client: next(views))
@@ -156,82 +158,89 @@ def test_slots_that_move_meanwhile_are_told(monkeypatch, moved):
     assert (summary["moved"], summary["slots"]) == (moved, ["0-5460"])
 
 
-def test_an_error_of_a_node_is_told():
+def test_invalidation_propagates_cluster_errors():
     client = Client()
     client.answer = lambda _before, _words: redis.exceptions.ClusterDownError("The cluster is down")
     with pytest.raises(redis.exceptions.ClusterDownError):
-        cache_node.Node(client, nodes.held(TEXT)).exists(OWN)
+        cache_node.Node(client, nodes.held(CLUSTER_NODES)).exists(OWN)
 
 
-# -- keys are filled
+# -- Warming
 
 
 def connection(text, enabled="1"):
     return types.SimpleNamespace(info=lambda _section: {"cluster_enabled": enabled}, call=lambda *_words: text.encode())
 
 
-def test_a_server_is_filled_with_the_keys_of_its_slots():
-    slots = Slots(connection(TEXT))
-    assert [slots.have(key) for key in (OWN, GIVEN, GOTTEN, STRAY)] == [True, True, False, False]
+def test_warming_writes_only_keys_of_owned_slots():
+    slots = Slots(connection(CLUSTER_NODES))
+    assert [slots.have(key) for key in (OWN, MIGRATING, IMPORTING, STRAY)] == [True, True, False, False]
     assert slots.moved("MOVED 7 192.0.2.2:6379") and slots.moved("ASK 7 a:1") and not slots.moved("OOM of memory")
     assert slots.texts() == ["0-5460"]
     source = types.SimpleNamespace(digest="x")
-    assert slots.digest(source) != Slots(connection(OF_A_REPLICA)).digest(source)
+    assert slots.digest(source) != Slots(connection(REPLICA_VIEW)).digest(source)
     alone = Slots(connection("", enabled="0"))
     assert alone.have(STRAY) and alone.digest(source) == "x" and alone.texts() == ["0-16383"]
     assert not alone.moved("MOVED 7 192.0.2.2:6379")
 
 
-# -- what is told
+# -- Reports
 
 
-def walk(*keys, slots, primary, seconds=1.0):
+def scan_result(*keys, slots, primary, seconds=1.0):
     tally = Tally(POLICY, Families(POLICY))
     tally.add(keys)
-    how = {"keys": len(keys), "pages": 1, "rate": 5, "seconds": seconds, "server_seconds": 0.1, "page_seconds": 0.1}
-    facts = {**well()["instance"], "role": "replica"}
+    scan_stats = {
+        "keys": len(keys),
+        "pages": 1,
+        "rate": 5,
+        "seconds": seconds,
+        "server_seconds": 0.1,
+        "page_seconds": 0.1,
+    }
+    facts = {**healthy_observations()["instance"], "role": "replica"}
     return {
         "role": "replica",
         "walked": True,
         "why": "it is a replica",
         "facts": facts,
         "shard": {"primary": primary, "members": [], "slots": slots},
-        "found": {"walk": {**how, "by": "script"}, "databases": [{"db": 0, **tally.summary()}]},
+        "found": {"walk": {**scan_stats, "by": "script"}, "databases": [{"db": 0, **tally.summary()}]},
     }
 
 
-def told(**more):
+def shard_results(**more):
     return {
-        "a": walk((b"user_profile:1", -1, 100, "string"), (b"x:1", 5, 10, "set"), slots=["0-5460"], primary="1"),
-        "b": walk(
+        "a": scan_result((b"user_profile:1", -1, 100, "string"), (b"x:1", 5, 10, "set"), slots=["0-5460"], primary="1"),
+        "b": scan_result(
             (b"user_profile:2", 1, 700, "hash"), (b"x:2", 5, 10, "set"), slots=["5461-10922"], primary="2", seconds=3
         ),
-        # the other replica of the same shard, which could not ask the first
-        "c": walk((b"user_profile:2", 1, 700, "hash"), slots=["5461-10922"], primary="2"),
+        # A second replica of the same shard, which could not reach the first.
+        "c": scan_result((b"user_profile:2", 1, 700, "hash"), slots=["5461-10922"], primary="2"),
         **more,
     }
 
 
-def test_a_report_is_of_all_shards():
-    last = walk((b"x:3", 5, 10, "set"), slots=["10923-16383"], primary="3")
-    made = cache_pages.report("feed", POLICY, told(d=last))
-    assert made["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
-    [database] = made["databases"]
+def test_report_merges_one_scan_per_shard():
+    last = scan_result((b"x:3", 5, 10, "set"), slots=["10923-16383"], primary="3")
+    report = cache_pages.report("feed", POLICY, shard_results(d=last))
+    assert report["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
+    [database] = report["databases"]
     family = database["families"]["user_profile"]
     assert (family["keys"], family["bytes"], family["wrong_type"], sum(family["tenths"])) == (2, 800, 1, 1)
     assert family["types"] == {"string": 1, "hash": 1}
     assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
     assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
-    walked = made["walked"]
-    assert (walked["host"], codes_in(walked["why"]), walked["seconds"]) == ("a, b, d", [], 3)
-    assert Text("a, b, d", walked["why"], "3.0 s") in cache_pages.lines(made)
-    assert walked["why"] in cache_html.page(made, TEMPLATE)
+    scan = report["walked"]
+    assert (scan["host"], codes_in(scan["why"]), scan["seconds"]) == ("a, b, d", [], 3)
+    assert Text("a, b, d", scan["why"], "3.0 s") in cache_pages.lines(report)
+    assert scan["why"] in cache_html.page(report, TEMPLATE)
 
 
-def test_a_report_says_whose_keys_are_missing():
-    silent = {"walked": False, "why": "the server does not answer"}
-    made = cache_pages.report("feed", POLICY, told(d=silent))
-    assert made["walked"]["why"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
+def test_report_lists_the_slots_that_were_not_scanned():
+    unreachable = {"walked": False, "why": "the server does not answer"}
+    report = cache_pages.report("feed", POLICY, shard_results(d=unreachable))
+    assert report["walked"]["why"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
 
 
 @pytest.mark.parametrize(
@@ -243,18 +252,18 @@ def test_a_report_says_whose_keys_are_missing():
         ([], Text(16384, "0-16383")),
     ],
 )
-def test_slots_that_nobody_told_of(found, text):
+def test_finds_slots_that_no_shard_reported(found, text):
     assert shards.slots_without(found) == text
 
 
-def test_metrics_of_a_shard_have_its_name():
-    found = walk((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
+def test_cache_metrics_have_a_shard_label():
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["found"]
     lines = metrics.text(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
     assert 'cistern_cache_family_keys{deployment="feed",shard="feed1",family="user_profile"} 1' in lines
     assert 'cistern_cache_walk_keys{deployment="feed",shard="feed1"} 1' in lines
 
 
-# -- what an application drops together
+# -- Events that delete keys in several slots
 
 
 def policy(**rules):
@@ -276,11 +285,11 @@ def policy(**rules):
         ({"a": ["a:{<id>}"], "b": ["b:{id}"]}, True),
     ],
 )
-def test_events_that_drop_keys_of_several_slots(rules, scattered):
+def test_detects_events_that_delete_keys_in_several_slots(rules, scattered):
     assert hash_tags.scattered(policy(**rules)) == (["changed"] if scattered else [])
     assert bool(hash_tags.warning(policy(**rules))) == scattered
 
 
-def test_the_guide_s_events_are_told_in_one_sentence():
+def test_cross_slot_events_of_the_baseline_produce_one_warning():
     text = hash_tags.warning({**GUIDE, "deployment": "feed"})
     assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

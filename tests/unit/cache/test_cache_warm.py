@@ -1,4 +1,4 @@
-"""How rows become commands, what is gone on with, and what an operator's request names."""
+"""Cache warming: converting rows to commands, resuming, error handling, the module, and request validation."""
 
 import functools
 import json
@@ -31,17 +31,17 @@ def pack(row, existing="keep", chance=lambda: 0.5, **more):
     return values.Packer(family(**more), existing, "sha", chance).pack(row)[0]
 
 
-# -- a row and its command
+# -- Rows and commands
 
 
 @pytest.mark.parametrize(
     ("value", "text"), [("ä", "ä"), (7, "7"), ({"a": [1, "ü"]}, '{"a":[1,"ü"]}'), (True, "true"), ("", "")]
 )
-def test_a_string_is_set_where_nothing_is(value, text):
+def test_string_is_written_with_set_nx(value, text):
     assert pack({"user_id": 7, "value": value}) == packed("SET", "user_profile:7", text, "PX", 95000, "NX")
 
 
-def test_what_is_there_is_replaced_where_the_family_says_so():
+def test_replace_policy_writes_without_nx():
     assert pack({"user_id": 7, "value": "x"}, "replace") == packed("SET", "user_profile:7", "x", "PX", 95000)
 
 
@@ -54,13 +54,13 @@ def test_what_is_there_is_replaced_where_the_family_says_so():
         ("zset", {"a": 1.5}, ["ZADD", 95000, "1.5", "a"]),
     ],
 )
-def test_a_collection_is_written_at_once(kind, value, words):
+def test_collection_is_written_atomically_by_a_script(kind, value, words):
     expected = packed("EVALSHA", "sha", 1, "user_profile:7", "keep", *words)
     assert pack({"user_id": 7, "value": value}, type=kind) == expected
 
 
 @pytest.mark.parametrize(
-    ("row", "more", "why"),
+    ("row", "more", "error_message"),
     [
         ({"value": "x"}, {}, ["CACHE_ROW_COLUMN_MISSING", "user_id"]),
         ({"user_id": 7}, {}, ["CACHE_ROW_COLUMN_MISSING"]),
@@ -74,41 +74,41 @@ def test_a_collection_is_written_at_once(kind, value, words):
         ({"user_id": 7, "value": {"a": "b"}}, {"type": "zset"}, ["CACHE_ROW_SCORE_INVALID"]),
     ],
 )
-def test_a_row_that_cannot_become_a_key_is_told(row, more, why):
-    with raises(values.Unfit, *why):
+def test_rejects_row_that_cannot_become_a_key(row, more, error_message):
+    with raises(values.Unfit, *error_message):
         pack(row, **more)
 
 
 @pytest.mark.parametrize(("value", "kind"), [(None, "string"), ([], "list"), ("{}", "hash")])
-def test_a_row_without_a_value_is_nothing(value, kind):
+def test_skips_row_with_an_empty_value(value, kind):
     with pytest.raises(values.Empty):
         pack({"user_id": 7, "value": value}, type=kind)
 
 
-def test_every_placeholder_has_its_place():
+def test_key_is_built_from_all_placeholder_columns():
     row = {"user1": 7, "user2": "b", "limit": 50, "offset": 0, "value": "x"}
     key = "conversation:{user1}:{user2}:messages:{limit}:{offset}"
     assert values.Packer(family(key=key)).key(row) == b"conversation:7:b:messages:50:0"
 
 
-def test_times_to_live_are_even_between_their_ends():
+def test_ttl_jitter_is_uniformly_distributed():
     packer = values.Packer(family(jitter=50), chance=random.Random(7).random)
-    lives = [packer.lives() for _each in range(10_000)]
-    assert 50_000 <= min(lives) < 50_100 and 99_900 < max(lives) <= 100_000
-    assert abs(sum(lives) / len(lives) - 75_000) < 500
+    ttls = [packer.lives() for _each in range(10_000)]
+    assert 50_000 <= min(ttls) < 50_100 and 99_900 < max(ttls) <= 100_000
+    assert abs(sum(ttls) / len(ttls) - 75_000) < 500
     assert values.Packer(family(jitter=0)).lives() == 100_000
 
 
-def test_what_a_row_may_cost_is_more_than_its_bytes():
+def test_estimated_memory_of_a_row_exceeds_its_command_size():
     for kind, value in (("string", "x" * 1000), ("hash", {str(n): "x" * 10 for n in range(100)})):
         command, cost = values.Packer(family(type=kind), script="sha").pack({"user_id": 7, "value": value})
         assert cost > len(command)
 
 
-# -- the pace
+# -- Rate limit
 
 
-def test_a_pace_is_kept_and_lost_time_is_not_made_up_for():
+def test_rate_limit_does_not_burst_after_a_pause():
     now = [0.0]
     pace = values.Pace(1000, lambda: now[0], lambda seconds: now.__setitem__(0, now[0] + seconds))
     assert pace.batch() == 100
@@ -122,32 +122,32 @@ def test_a_pace_is_kept_and_lost_time_is_not_made_up_for():
     assert values.Pace(0).batch() == 1000
 
 
-# -- what is gone on with
+# -- Checkpoints
 
 
-def test_a_position_counts_for_the_same_source_and_for_the_life_of_its_keys(tmp_path):
+def test_checkpoint_is_valid_for_the_same_source_and_server_until_the_ttl(tmp_path):
     now = [1000.0]
-    marks = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
-    assert marks.position("message", "a", 300) is None
-    marks.keep("message", "a", (7, 90))
+    checkpoints = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "one", lambda: now[0])
+    assert checkpoints.position("message", "a", 300) is None
+    checkpoints.keep("message", "a", (7, 90))
     now[0] = 1200
-    marks.keep("message", "a", (9, 120))
-    assert marks.position("message", "a", 300) == (9, 120)
-    assert marks.position("message", "b", 300) is None, "another source"
+    checkpoints.keep("message", "a", (9, 120))
+    assert checkpoints.position("message", "a", 300) == (9, 120)
+    assert checkpoints.position("message", "b", 300) is None, "another source"
     other = checkpoint.Checkpoint(tmp_path / "checkpoint.json", "two", lambda: now[0])
-    assert other.position("message", "a", 300) is None, "another run of the server"
+    assert other.position("message", "a", 300) is None, "the server has restarted"
     now[0] = 1301
-    assert marks.position("message", "a", 300) is None, "the first keys have ended"
-    marks.drop("message")
-    marks.drop("message")
+    assert checkpoints.position("message", "a", 300) is None, "the first keys have expired"
+    checkpoints.drop("message")
+    checkpoints.drop("message")
     assert json.loads((tmp_path / "checkpoint.json").read_text()) == {}
-    marks.begin("message")
+    checkpoints.begin("message")
     now[0] = 1400
-    marks.keep("message", "a", (7, 90))
+    checkpoints.keep("message", "a", (7, 90))
     assert checkpoint.read(tmp_path / "checkpoint.json")["message"]["began"] == 1301
 
 
-def test_a_file_is_gone_on_with_behind_its_last_row(tmp_path):
+def test_file_source_resumes_after_the_last_row(tmp_path):
     path = tmp_path / "rows.jsonl"
     path.write_text('{"a": 1}\n\nno json\n[1]\n{"a": "ä"}\n', encoding="utf-8")
     source = sources.File(path)
@@ -167,7 +167,7 @@ def query(sql, **more):
 
 
 @pytest.mark.parametrize(
-    ("sql", "goes_on"),
+    ("sql", "can_resume"),
     [
         ("SELECT 1 ORDER\n by 1", True),
         ("SELECT 1", False),
@@ -191,26 +191,26 @@ def query(sql, **more):
         ("SELECT 1 AS value FROM t WHERE a = %(a)s ORDER BY a;", True),
     ],
 )
-def test_a_query_without_an_order_of_its_own_begins_anew(sql, goes_on):
-    assert query(sql).can_go_on == goes_on
+def test_only_queries_with_a_top_level_order_by_can_resume(sql, can_resume):
+    assert query(sql).can_go_on == can_resume
 
 
-def test_another_query_parameter_or_key_is_another_source():
+def test_source_digest_depends_on_the_query_and_its_parameters():
     one = query("SELECT 1", parameters={"a": 1})
     assert one.digest == query("SELECT 1", parameters={"a": 1}).digest
     assert one.digest != query("SELECT 1", parameters={"a": 2}).digest != query("SELECT 2", parameters={"a": 2}).digest
 
 
-def test_a_query_is_taken_whole_or_not_at_all():
+def test_query_with_trailing_comment_is_wrapped_as_a_subquery():
     text = query("SELECT user_id, value FROM users -- all;").text
     assert text == 'SELECT q."user_id"::text, q."value"::text FROM (\nSELECT user_id, value FROM users -- all\n) q'
 
 
-# -- after a restart and a failover
+# -- Restart and failover detection
 
 
 @pytest.mark.parametrize(
-    ("before", "now", "what"),
+    ("before", "now", "event"),
     [
         ({}, ("a", True), None),
         (("a", True), ("b", True), "restart"),
@@ -220,32 +220,32 @@ def test_a_query_is_taken_whole_or_not_at_all():
         (("a", True), ("b", False), None),
     ],
 )
-def test_what_has_happened_to_a_server(before, now, what):
-    shape = lambda told: {"run_id": told[0], "primary": told[1]} if told else {}  # noqa: E731
-    assert watch.occasion(shape(before), shape(now)) == what
+def test_detects_restart_or_failover_from_run_id_and_role(before, now, event):
+    shape = lambda state: {"run_id": state[0], "primary": state[1]} if state else {}  # noqa: E731
+    assert watch.occasion(shape(before), shape(now)) == event
 
 
-# -- what a server says
+# -- Server replies
 
 
 class Server:
-    """Stands in for a server: `replies` to what is written by its number, the fields of INFO as `info`.
+    """A fake server. `replies(n)` is the reply to the nth write, and `info` has the fields of INFO.
 
-    What it has answered stays on the wire until it is read, so an answer that is left there meets the next command.
+    Replies stay in the socket until they are read, so an unread reply is mistaken for that of the next command.
     """
 
     def __init__(self, replies, info=None):
-        self.replies, self.asked = replies, info or {"maxmemory": "0", "used_memory": "1"}
-        self.sent, self.keys, self.run_id, self.wires, self.does = 0, set(), "one", [], {}
+        self.replies, self.info = replies, info or {"maxmemory": "0", "used_memory": "1"}
+        self.sent, self.keys, self.run_id, self.sockets, self.handlers = 0, set(), "one", [], {}
 
     def accept(self, *_, **_more):
-        self.wires.append(Wire(self))
-        return self.wires[-1]
+        self.sockets.append(FakeSocket(self))
+        return self.sockets[-1]
 
     def answer(self, words):
         verb = words[0].decode()
-        if verb in self.does:
-            return self.does[verb](words)
+        if verb in self.handlers:
+            return self.handlers[verb](words)
         if verb in ("SET", "EVALSHA"):
             self.sent += 1
             reply = self.replies(self.sent - 1)
@@ -253,8 +253,8 @@ class Server:
                 self.keys.add(words[1 if verb == "SET" else 3])
             return reply
         if verb == "INFO":
-            told = {"run_id": self.run_id, "evicted_keys": "0", **self.asked}
-            return bulk("".join(f"{name}:{value}\r\n" for name, value in told.items()).encode())
+            fields = {"run_id": self.run_id, "evicted_keys": "0", **self.info}
+            return bulk("".join(f"{name}:{value}\r\n" for name, value in fields.items()).encode())
         if verb == "EXISTS":
             return b":%d" % sum(word in self.keys for word in words[1:])
         return {"PING": b"+PONG", "ROLE": b"*1\r\n" + bulk(b"master"), "SCRIPT": bulk(b"sha")}[verb]
@@ -264,8 +264,8 @@ def bulk(text):
     return b"$%d\r\n%b" % (len(text), text)
 
 
-class Wire:
-    """One connection to it, as a socket."""
+class FakeSocket:
+    """A fake socket connected to a Server."""
 
     def __init__(self, server):
         self.server, self.unread, self.closed, self.gone = server, b"", False, False
@@ -286,7 +286,7 @@ class Wire:
     def recv(self, size):
         if self.closed or (self.gone and not self.unread):
             return b""
-        assert self.unread, "this would wait for ever"
+        assert self.unread, "recv() would block forever"
         piece, self.unread = self.unread[:size], self.unread[size:]
         return piece
 
@@ -294,28 +294,36 @@ class Wire:
         self.closed = True
 
 
-def lines_of(path, rows):
+def write_rows(path, rows):
     path.write_text("".join(f'{{"user_id": {n}, "value": "x"}}\n' for n in range(rows)), encoding="utf-8")
     return path
 
 
-def filled(tmp_path, replies, rows=2500, info=None, source=None, server=None, **more):
-    source = source or sources.File(lines_of(tmp_path / "rows.jsonl", rows))
-    server, marks = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
+def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=None, **more):
+    source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
+    server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
     report = warm.report_of("user_profile")
     with mock.patch.object(resp.socket, "create_connection", server.accept):
         connection = resp.Connection("here", 6379)
-        filling = warm.Filling(connection, report, family(), {"memory": 0.9, "rate": 0}, marks, **more)
+        filling = warm.Filling(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
         report = filling.run(source)
-        if not server.wires[-1].closed:
-            assert connection.call("PING") == b"PONG", "the next command reads the answer to another"
-    return server, marks, report
+        if not server.sockets[-1].closed:
+            assert connection.call("PING") == b"PONG", "an unread reply was left on the connection"
+    return server, checkpoints, report
 
 
 def run(tmp_path, server, families, sources_of=None, **more):
-    """Run a job of these families, each a list of its rows or what makes its source."""
-    told = {name: {**family(), "warm": {}} for name in families}
-    job = {"host": "here", "port": 6379, "password": "", "database": {}, "rate": 0, "memory": 0.9, "families": told}
+    """Run a warming job. `families` is {name: row source}."""
+    definitions = {name: {**family(), "warm": {}} for name in families}
+    job = {
+        "host": "here",
+        "port": 6379,
+        "password": "",
+        "database": {},
+        "rate": 0,
+        "memory": 0.9,
+        "families": definitions,
+    }
     found = iter(families.values())
     with (
         mock.patch.object(resp.socket, "create_connection", server.accept),
@@ -325,7 +333,7 @@ def run(tmp_path, server, families, sources_of=None, **more):
 
 
 class Rows:
-    """A source of so many rows that ends with an error."""
+    """A source of `count` rows that then raises `error`. `meanwhile` is {row number: callback}."""
 
     digest = "rows"
 
@@ -340,9 +348,9 @@ class Rows:
             raise self.error
 
 
-def test_every_answer_is_counted(tmp_path):
+def test_counts_written_kept_and_failed_keys(tmp_path):
     answers = [b"+OK", b"$-1", b"-WRONGTYPE no", b"+OK"]
-    _server, _marks, report = filled(tmp_path, lambda number: answers[number % 4], 400)
+    _server, _checkpoints, report = warm_family(tmp_path, lambda number: answers[number % 4], 400)
     assert (report["written"], report["kept"], report["failed"], report["state"]) == (200, 100, 100, "done")
     assert cache_warm_report.sentence(report) == Message("CACHE_WARM_FAMILY", ["user_profile", 400, 200, 100, 100])
 
@@ -356,8 +364,8 @@ def test_every_answer_is_counted(tmp_path):
         (b"-ERR no idea", "failed", "CACHE_WARM_ALL_KEYS_REJECTED"),
     ],
 )
-def test_what_makes_no_sense_to_go_on_with_ends(tmp_path, answer, state, code):
-    server, _marks, report = filled(tmp_path, lambda _number: answer, 5000)
+def test_warming_stops_on_fatal_server_errors(tmp_path, answer, state, code):
+    server, _checkpoints, report = warm_family(tmp_path, lambda _number: answer, 5000)
     assert report["state"] == state and server.sent < 5000 and report["why"] == Message(code)
 
 
@@ -374,7 +382,7 @@ SCRIPT_ERROR = b"-ERR Error running script (call to f_0a1b): @user_script:9: @us
         (SCRIPT_ERROR + b"-WRONGTYPE Operation against a key", "done"),
     ],
 )
-def test_what_a_script_of_redis_6_runs_into_ends_as_well(tmp_path, answer, state):
+def test_warming_stops_on_fatal_errors_wrapped_in_redis_6_script_errors(tmp_path, answer, state):
     server = Server(lambda number: answer if number >= 500 else b":1")
     families = {"one": family(type="hash")}
     source = Rows(0)
@@ -383,21 +391,21 @@ def test_what_a_script_of_redis_6_runs_into_ends_as_well(tmp_path, answer, state
     assert report["state"] == state and (state == "done") == (server.sent == 5000)
 
 
-def test_an_interrupted_family_is_gone_on_with(tmp_path):
+def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
     calls = []
-    server, marks, report = filled(
+    server, checkpoints, report = warm_family(
         tmp_path, lambda _number: b"+OK", 5000, stops=lambda: "enough" if len(calls.append(1) or calls) > 3 else ""
     )
     assert (report["state"], report["why"]) == ("interrupted", "enough")
     assert 0 < report["written"] == server.sent < 5000
-    begun = server.sent
-    assert marks.position("user_profile", sources.File(tmp_path / "rows.jsonl").digest, 90)[0] == begun
-    server, _marks, report = filled(tmp_path, None, 5000, server=server)
-    assert (report["state"], report["written"], report["from"]) == ("done", 5000 - begun, begun)
+    resumed_at = server.sent
+    assert checkpoints.position("user_profile", sources.File(tmp_path / "rows.jsonl").digest, 90)[0] == resumed_at
+    server, _checkpoints, report = warm_family(tmp_path, None, 5000, server=server)
+    assert (report["state"], report["written"], report["from"]) == ("done", 5000 - resumed_at, resumed_at)
 
 
 @pytest.mark.parametrize(
-    ("what", "begun"),
+    ("change_server", "resumed_at"),
     [
         (lambda server: None, 3000),
         (lambda server: server.keys.clear(), 0),
@@ -405,112 +413,116 @@ def test_an_interrupted_family_is_gone_on_with(tmp_path):
         (lambda server: setattr(server, "run_id", "two"), 0),
     ],
 )
-def test_a_server_that_has_lost_the_first_keys_is_filled_anew(tmp_path, what, begun):
+def test_warming_starts_over_if_the_server_lost_the_first_keys(tmp_path, change_server, resumed_at):
     server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.Gone("lost"))
     run(tmp_path, server, {"one": source})
-    what(server)
+    change_server(server)
     source.error = None
     [report] = run(tmp_path, server, {"one": source})["reports"]
-    assert (report["state"], report["from"], report["read"]) == ("done", begun, 3500 - begun)
+    assert (report["state"], report["from"], report["read"]) == ("done", resumed_at, 3500 - resumed_at)
 
 
-def test_a_position_is_as_old_as_the_shortest_life_at_most(tmp_path, monkeypatch):
-    """Of 100 s and a jitter of 10 %. What counts is when the filling began, not when its first position was kept."""
+def test_checkpoint_expires_with_the_shortest_ttl(tmp_path, monkeypatch):
+    """A TTL of 100 s with 10% jitter gives 90 s, counted from the start of warming, not from the first checkpoint."""
     server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.Gone("lost")), [1000.0]
-    marks = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
-    monkeypatch.setattr(checkpoint, "Checkpoint", marks)
+    checkpoints = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
+    monkeypatch.setattr(checkpoint, "Checkpoint", checkpoints)
     source.meanwhile = {3400: lambda: now.__setitem__(0, 1060.0)}
-    for at, begun in ((1089, 3000), (1091, 0)):
+    for at, resumed_at in ((1089, 3000), (1091, 0)):
         (tmp_path / "checkpoint.json").unlink(missing_ok=True)
         now[0] = 1000.0
         run(tmp_path, server, {"one": source})
         now[0] = at
-        assert run(tmp_path, server, {"one": Rows(3600)})["reports"][0]["from"] == begun
+        assert run(tmp_path, server, {"one": Rows(3600)})["reports"][0]["from"] == resumed_at
 
 
-def test_keys_that_a_position_remembers_are_for_its_owner_alone(tmp_path):
-    """A key may be what somebody logs in with."""
+def test_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
+    """It contains key names, which can be session tokens."""
     run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.Gone("lost"))})
     path = tmp_path / "checkpoint.json"
     assert "user_profile:0" in path.read_text() and path.stat().st_mode & 0o777 == 0o600
 
 
-def test_memory_is_left_alone_at_its_share(tmp_path):
+def test_warming_stops_at_the_memory_limit(tmp_path):
     info = {"maxmemory": str(100 << 20), "used_memory": str(90 << 20)}
-    server, _marks, report = filled(tmp_path, lambda _number: b"+OK", info=info)
+    server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"+OK", info=info)
     assert report["state"] == "full" and server.sent == 0
     assert report["why"] == Message("CACHE_WARM_MEMORY_LIMIT", "cache_warm_memory", 0.9)
     info["used_memory"] = str(80 << 20)
-    assert filled(tmp_path, lambda _number: b"+OK", info=info)[2]["state"] == "done"
+    assert warm_family(tmp_path, lambda _number: b"+OK", info=info)[2]["state"] == "done"
 
 
-def test_a_family_that_is_there_is_left_after_a_failover(tmp_path):
-    server, _marks, report = filled(tmp_path, lambda _number: b"$-1", 50_000, probe=True)
+def test_probe_after_failover_skips_a_family_that_is_already_cached(tmp_path):
+    server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"$-1", 50_000, probe=True)
     assert report["state"] == "warm" and server.sent <= 3000
-    assert filled(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2]["state"] == "done"
+    assert (
+        warm_family(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2]["state"] == "done"
+    )
 
 
-def test_what_is_on_the_wire_is_read_before_the_next_family(tmp_path):
+def test_pending_replies_are_read_before_the_next_family(tmp_path):
     server = Server(lambda number: b"$-1" if number < 5000 else b"+OK")
     result = run(tmp_path, server, {"one": Rows(50_000), "two": Rows(10)}, probe=True)
     one, two = result["reports"]
-    assert (one["state"], one["kept"]) == ("warm", server.sent - 10), "what was sent is counted"
+    assert (one["state"], one["kept"]) == ("warm", server.sent - 10), "every command sent must be counted"
     assert (two["state"], two["kept"], result["evicted"]) == ("done", 10, 0)
 
 
 @pytest.mark.parametrize(
     ("error", "state", "mark"), [(sources.Gone("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)]
 )
-def test_a_source_that_is_lost_leaves_nothing_on_the_wire(tmp_path, error, state, mark):
+def test_pending_replies_are_read_after_the_source_fails(tmp_path, error, state, mark):
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": Rows(3500, error)})
     [report] = result["reports"]
     assert (report["state"], report["written"], result["evicted"]) == (state, 3000, 0)
-    marks = checkpoint.read(tmp_path / "checkpoint.json")
-    assert tuple(marks["one"]["position"] if mark else ()) == (mark or ())
+    checkpoints = checkpoint.read(tmp_path / "checkpoint.json")
+    assert tuple(checkpoints["one"]["position"] if mark else ()) == (mark or ())
 
 
-def test_a_server_that_cannot_save_is_told_for_every_family(tmp_path):
+def test_persistence_error_is_reported_for_every_family(tmp_path):
     server = Server(lambda _number: b"-MISCONF Redis is configured to save RDB snapshots")
     result = run(tmp_path, server, {"one": Rows(5000), "two": Rows(5000)})
     failure = ("failed", Message("CACHE_WARM_PERSISTENCE_FAILED"))
     assert [(each["state"], each["why"]) for each in result["reports"]] == [failure] * 2
 
 
-def test_a_position_stays_before_the_first_refusal(tmp_path):
-    _server, marks, report = filled(tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000)
+def test_checkpoint_stays_before_the_first_rejected_write(tmp_path):
+    _server, checkpoints, report = warm_family(
+        tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000
+    )
     assert (report["state"], report["written"]) == ("interrupted", 2000)
     assert checkpoint.read(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
 
 
-def test_a_command_that_is_refused_ends_its_family_alone(tmp_path):
+def test_denied_script_load_fails_only_its_family(tmp_path):
     server, refusals = Server(lambda _number: b"+OK"), iter([bulk(b"sha"), b"-NOPERM this user has no permissions"])
-    server.does["SCRIPT"] = lambda _words: next(refusals)
+    server.handlers["SCRIPT"] = lambda _words: next(refusals)
     families = {name: family(type="hash") for name in ("one", "two")}
     result = run(tmp_path, server, {"one": Rows(0), "two": Rows(0)}, job={"families": families})
     assert [each["state"] for each in result["reports"]] == ["done", "failed"]
 
 
 def slow(server, number=0, then=lambda: None):
-    """Rows of a query during which the server closes the connection, which is idle."""
+    """Return a slow source during which the server closes the idle connection."""
 
     def idle():
-        server.wires[-1].gone = True
+        server.sockets[-1].gone = True
         then()
 
     return Rows(3500, meanwhile={number: idle})
 
 
 @pytest.mark.parametrize("number", [0, 999, 2500])
-def test_a_connection_that_was_idle_is_made_anew(tmp_path, monkeypatch, number):
+def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeypatch, number):
     monkeypatch.setattr(resp, "IDLE", 0)
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": slow(server, number), "two": slow(server)})
     assert [(each["state"], each["written"]) for each in result["reports"]] == [("done", 3500)] * 2
-    assert len(server.wires) == 3 and result["evicted"] == 0
+    assert len(server.sockets) == 3 and result["evicted"] == 0
 
 
-def test_check_mode_makes_it_anew_as_well(monkeypatch):
+def test_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
     monkeypatch.setattr(resp, "IDLE", 0)
     server = Server(None)
     source = slow(server)
@@ -520,11 +532,11 @@ def test_check_mode_makes_it_anew_as_well(monkeypatch):
         mock.patch.object(resp.socket, "create_connection", server.accept),
         mock.patch.object(sources, "source_of", lambda *_: source),
     ):
-        [told] = warm_job.look(job, {})
-    assert (told["probed"], told["missing"], told["why"]) == (200, 200, "")
+        [estimate] = warm_job.look(job, {})
+    assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
 
 
-def test_a_server_that_has_restarted_meanwhile_is_filled_anew(tmp_path, monkeypatch):
+def test_warming_is_interrupted_if_the_server_restarted_while_idle(tmp_path, monkeypatch):
     monkeypatch.setattr(resp, "IDLE", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
@@ -532,16 +544,16 @@ def test_a_server_that_has_restarted_meanwhile_is_filled_anew(tmp_path, monkeypa
     assert (report["state"], report["why"]) == ("interrupted", Message("CACHE_WARM_SERVER_RESTARTED"))
 
 
-def test_a_connection_that_is_lost_while_it_is_busy_is_lost(tmp_path):
+def test_warming_is_interrupted_if_a_busy_connection_is_lost(tmp_path):
     server = Server(lambda _number: b"+OK")
     [report] = run(tmp_path, server, {"one": slow(server, 2500)})["reports"]
     assert report["state"] == "interrupted" and report["why"] == Message("CACHE_WARM_CONNECTION_LOST")
 
 
-def test_answers_that_come_too_late_are_not_taken_for_others(tmp_path):
+def test_late_replies_are_not_attributed_to_later_commands(tmp_path):
     server = Server(lambda _number: b"+OK")
 
-    class Late(Wire):
+    class Late(FakeSocket):
         late = True
 
         def recv(self, size):
@@ -555,24 +567,24 @@ def test_answers_that_come_too_late_are_not_taken_for_others(tmp_path):
     assert [each["state"] for each in result["reports"]] == ["interrupted"] * 2 and result["evicted"] == 0
 
 
-def test_an_unexpected_error_is_said_in_one_sentence_and_not_tried_again(tmp_path, monkeypatch, capsys):
+def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monkeypatch, capsys):
     def broken(*_, **_more):
         raise KeyError("evicted_keys")
 
     monkeypatch.setattr(warm_job, "run", broken)
-    told = mock.Mock(stops=False)
-    assert not warm_program.fill({"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), told)
+    signals = mock.Mock(stops=False)
+    assert not warm_program.fill({"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals)
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
-    assert not warm_program.fill({"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), told)
+    assert not warm_program.fill({"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals)
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
 
 @pytest.mark.parametrize("value", ["x", None])
-def test_a_filling_that_nobody_follows_is_ended_too(tmp_path, monkeypatch, value):
-    """Also where there is nothing to write in what it reads."""
+def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
+    """This also applies if no row has a value to write."""
     now = [0.0]
     monkeypatch.setattr(warm_job, "clock", lambda: now[0])
     source = Rows(0)
@@ -590,7 +602,7 @@ def test_a_filling_that_nobody_follows_is_ended_too(tmp_path, monkeypatch, value
     assert one["why"] == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_seconds")
 
 
-def test_the_watcher_has_a_limit(tmp_path, monkeypatch):
+def test_watcher_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
     job = {"deployment": "cache", "families": {"a": {"warm": {"after": ["restart"]}}}, "seconds": 60}
     found = []
     monkeypatch.setattr(warm_program, "job_of", lambda: (job, os.fspath(tmp_path)))
@@ -601,72 +613,72 @@ def test_the_watcher_has_a_limit(tmp_path, monkeypatch):
     assert found == [60]
 
 
-# -- what the module does
+# -- The module
 
 
-class Ended(Exception):
-    """The module has ended, with this result."""
+class ModuleExit(Exception):
+    """Raised by the fake exit_json and fail_json, with the module result."""
 
 
 @pytest.fixture
 def module(tmp_path, monkeypatch):
-    """Runs the module against a server, with these options; returns what it returns."""
+    """Return a function that runs the module against a fake server and returns its result."""
 
-    def runs(server=None, check=False, **options):
+    def run_module(server=None, check=False, **options):
         given = {"deployment": "cache", "name": "redis", "host": "here", "port": 6379, "password": "", **options}
         params = {name: given.get(name, option.get("default")) for name, option in cache_warm_module.SPEC.items()}
         params.update(state_dir=os.fspath(tmp_path), data_dir=os.fspath(tmp_path))
 
-        def ends(failed):
+        def make_exit(failed):
             def end(**result):
-                raise Ended({"failed": failed, **result})
+                raise ModuleExit({"failed": failed, **result})
 
             return end
 
         fake = mock.Mock(params=params, check_mode=check, tmpdir=os.fspath(tmp_path))
-        fake.exit_json, fake.fail_json = ends(False), ends(True)
+        fake.exit_json, fake.fail_json = make_exit(False), make_exit(True)
         monkeypatch.setattr(cache_warm_module, "AnsibleModule", lambda **_: fake)
         accept = server.accept if server else mock.Mock(side_effect=ConnectionRefusedError("refused"))
-        with mock.patch.object(resp.socket, "create_connection", accept), pytest.raises(Ended) as ended:
+        with mock.patch.object(resp.socket, "create_connection", accept), pytest.raises(ModuleExit) as ended:
             cache_warm_module.main()
         return ended.value.args[0]
 
-    return runs
+    return run_module
 
 
-def test_the_time_is_a_part_of_the_job(module, monkeypatch):
+def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
     monkeypatch.setattr(warm_worker, "start", lambda job, _folder: found.append(job["seconds"]) or "a")
     monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": False, "reports": []})
-    told = module(Server(None), seconds=70, poll=0, families={"user_profile": family()})
-    assert found == [70] and told["moving"]["follow"] == {"follow": "a"}
+    result = module(Server(None), seconds=70, poll=0, families={"user_profile": family()})
+    assert found == [70] and result["moving"]["follow"] == {"follow": "a"}
 
 
-def test_who_waits_for_another_run_and_has_no_time_fails(module, tmp_path):
+def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     (tmp_path / "redis").mkdir()
     with warm_job.locked(tmp_path / "redis"):
-        told = module(Server(None), seconds=1, poll=0, families={"user_profile": family()})
-        assert not told["failed"] and told["moving"]["message"] == Message("CACHE_WARM_LOCKED")
-        told = module(Server(None), seconds=0, poll=3, families={"user_profile": family()})
-    assert told["failed"] and told["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_seconds")
+        result = module(Server(None), seconds=1, poll=0, families={"user_profile": family()})
+        assert not result["failed"] and result["moving"]["message"] == Message("CACHE_WARM_LOCKED")
+        result = module(Server(None), seconds=0, poll=3, families={"user_profile": family()})
+    assert result["failed"] and result["msg"] == Message("CACHE_WARM_LOCK_TIMEOUT", "cache_warm_seconds")
 
 
-def test_a_filling_that_does_not_end_in_its_time_is_told_once(module, monkeypatch):
+def test_overdue_warming_worker_is_stopped_and_reported(module, monkeypatch):
     stopped = []
     monkeypatch.setattr(warm_worker, "stop", lambda _folder, name: stopped.append(name))
     monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": False, "reports": []})
-    told = module(seconds=0, follow="a", families={"user_profile": family()})
-    assert stopped == ["a"] and told["failed"] and told["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
+    result = module(seconds=0, follow="a", families={"user_profile": family()})
+    assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
 
-def test_there_is_nothing_to_end_where_nothing_was_filled(module, tmp_path):
+def test_stop_changes_nothing_if_no_warming_is_running(module, tmp_path):
     assert warm_worker.running(tmp_path / "redis") == []
     for check in (True, False):
-        told = module(stop=True, check=check, families={"user_profile": family()})
-        assert (told["failed"], told["changed"], told["steps"]) == (False, False, [])
+        result = module(stop=True, check=check, families={"user_profile": family()})
+        assert (result["failed"], result["changed"], result["steps"]) == (False, False, [])
 
 
-def test_check_mode_tells_that_a_filling_would_be_ended(module, tmp_path, monkeypatch):
+def test_stop_in_check_mode_reports_without_stopping_the_worker(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
     path = warm_worker.path_of(tmp_path / "redis", "a")
     checkpoint.write(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
@@ -674,28 +686,28 @@ def test_check_mode_tells_that_a_filling_would_be_ended(module, tmp_path, monkey
     monkeypatch.setattr(warm_worker, "stop", lambda _folder, name: stopped.append(name))
     monkeypatch.setattr(warm_worker, "follow", lambda *_: {"ended": True})
     for check, ended in ((True, []), (False, ["a"])):
-        told = module(stop=True, check=check, families={"user_profile": family()})
-        assert (told["changed"], told["steps"], stopped) == (True, [Message("CACHE_WARM_STOP")], ended)
+        result = module(stop=True, check=check, families={"user_profile": family()})
+        assert (result["changed"], result["steps"], stopped) == (True, [Message("CACHE_WARM_STOP")], ended)
 
 
 @pytest.mark.parametrize(
-    ("existing", "there", "changed", "text"),
+    ("existing", "cached", "changed", "text"),
     [
         ("keep", 2, False, Message("CACHE_WARM_FAMILY", [2, 0, 2])),
         ("keep", 1, True, Message("CACHE_WARM_FAMILY", [2, 1, 2])),
         ("replace", 2, True, Message("CACHE_WARM_REPLACE_FAMILY", [2, 0, 2])),
     ],
 )
-def test_check_mode_tells_what_is_replaced(module, existing, there, changed, text):
+def test_check_mode_reports_missing_and_replaced_keys(module, existing, cached, changed, text):
     server = Server(None)
-    server.keys = {b"user_profile:0", b"user_profile:1"} if there == 2 else {b"user_profile:0"}
+    server.keys = {b"user_profile:0", b"user_profile:1"} if cached == 2 else {b"user_profile:0"}
     families = {"user_profile": family(warm={"existing": existing, "file": "/rows.jsonl"})}
     samples = {"user_profile": {"rows": 2, "keys": ["user_profile:0", "user_profile:1"]}}
-    told = module(server, check=True, families=families, samples=samples, files={"user_profile": "/rows.jsonl"})
-    assert told["changed"] == changed and told["steps"] == [text]
+    result = module(server, check=True, families=families, samples=samples, files={"user_profile": "/rows.jsonl"})
+    assert result["changed"] == changed and result["steps"] == [text]
 
 
-def test_a_run_that_ends_a_filling_reads_no_file_of_the_controller(monkeypatch):
+def test_stop_request_reads_no_data_file_on_the_controller(monkeypatch):
     task = mock.Mock(check_mode=True, args={"stop": "true", "families": {"a": family()}, "files": {"a": "/no/file"}})
     monkeypatch.setattr(cache_warm_action.Progress, "run", lambda *_: {"steps": []})
     action = cache_warm_action.ActionModule.__new__(cache_warm_action.ActionModule)
@@ -707,7 +719,7 @@ def test_cancellation_has_its_own_code():
     assert warm_job.limited({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
 
 
-# -- what an operator wants
+# -- Request validation and messages
 
 
 def policies(**more):
@@ -715,47 +727,47 @@ def policies(**more):
     return {"cache": {"families": families}, "sessions": {"families": {"message": family(warm=None)}}, **more}
 
 
-def test_one_deployment_needs_no_name():
+def test_warming_defaults_to_the_only_deployment_with_sources():
     request = deployments.resolve_warm_request(policies(), "", "")
     assert (request["deployment"], list(request["families"]), request["errors"]) == ("cache", ["user_profile"], [])
 
 
 @pytest.mark.parametrize(
-    ("deployment", "names", "why"),
+    ("deployment", "names", "error_message"),
     [
         ("cahce", "", Message("CACHE_DEPLOYMENT_NOT_WARMED", "cache_warm", ["cahce", "cache"])),
         ("cache", "message", Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["message", "user_profile"])),
     ],
 )
-def test_a_wrong_request_is_told(deployment, names, why):
-    assert deployments.resolve_warm_request(policies(), deployment, names)["errors"] == [why]
+def test_rejects_deployment_or_family_without_a_warming_source(deployment, names, error_message):
+    assert deployments.resolve_warm_request(policies(), deployment, names)["errors"] == [error_message]
 
 
-def test_where_nothing_is_warmed_it_is_told():
+def test_rejects_request_if_no_family_has_a_warming_source():
     request = deployments.resolve_warm_request({"sessions": policies()["sessions"]}, "", "")
     assert (request["deployment"], request["families"]) == ("", {})
     assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
 
 
-def test_an_operator_names_families_by_commas():
+def test_parses_comma_separated_family_names():
     families = {name: family(warm={"sql": "x"}) for name in ("a", "b", "c")}
     request = deployments.resolve_warm_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
     assert list(request["families"]) == ["b", "a"]
     assert request["errors"] == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
 
 
-def test_several_deployments_have_to_be_named():
-    told = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
-    assert told == [Message("CACHE_DEPLOYMENT_REQUIRED", "cache_warm", "cache, media")]
+def test_warming_requires_a_name_if_there_are_several_deployments():
+    errors = deployments.resolve_warm_request(policies(media=policies()["cache"]), "", "")["errors"]
+    assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cache_warm", "cache, media")]
 
 
-def test_the_user_may_write_the_keys_of_its_families_alone():
+def test_warming_user_can_write_only_the_keys_of_warmed_families():
     rules = rights.of_warming({"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False)
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
     assert rights.of_warming({}, False) == "" == rights.of_warming(None, False)
 
 
-def test_how_far_a_filling_is_told():
+def test_progress_line_shows_the_current_family_and_counts():
     reports = [{**warm.report_of("a"), "state": "done"}, {**warm.report_of("b"), "state": "filling", "read": 7}]
     assert cache_warm_report.line(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
     assert cache_warm_report.line([]) == Message("CACHE_WARM_START")
@@ -770,36 +782,36 @@ def test_how_far_a_filling_is_told():
     ("existing", "missing", "replaced"),
     [("replace", 4, True), ("replace", 5, False), ("keep", 0, False), (None, 0, False)],
 )
-def test_a_family_is_replaced_where_it_says_so_and_keys_are_there(existing, missing, replaced):
+def test_family_counts_as_replaced_only_with_replace_policy_and_existing_keys(existing, missing, replaced):
     job = {"families": {"a": family(warm={"existing": existing} if existing else {})}}
     assert cache_warm_report.replaced(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
 
 
-def test_a_plan_says_which_database_is_asked():
+def test_warming_plan_names_the_database_and_query():
     warm = {"sql": "SELECT a,\n   b AS value"}
     job = {"families": {"a": family(warm=warm)}, "rate": 1, "database": {"host": "db1", "port": 5432, "name": "chat"}}
-    told = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [line] = cache_warm_report.planned(job, [told], {})
+    estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
+    [line] = cache_warm_report.planned(job, [estimate], {})
     assert line == Message("CACHE_WARM_FAMILY", [1, "db1", 5432, "chat", "SELECT a, b AS value"]) and "\n" not in line
 
 
-def test_a_broken_checkpoint_is_none(tmp_path):
+def test_corrupt_checkpoint_is_ignored(tmp_path):
     path = os.fspath(tmp_path / "checkpoint.json")
     with open(path, "w", encoding="utf-8") as file:
         file.write("{")
     assert checkpoint.read(path) == {}
 
 
-@pytest.mark.parametrize(("more", "lives"), [({"jitter": 0}, [100]), ({}, [90, 100]), ({"ttl": 5, "jitter": 10}, [5])])
-def test_how_long_keys_will_live_is_told(more, lives):
+@pytest.mark.parametrize(("more", "ttls"), [({"jitter": 0}, [100]), ({}, [90, 100]), ({"ttl": 5, "jitter": 10}, [5])])
+def test_warming_plan_shows_counts_and_the_ttl_range(more, ttls):
     job = {"families": {"a": family(warm={"path": "/a.json"}, **more)}, "rate": 0}
-    told = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [step] = cache_warm_report.planned(job, [told], {})
+    estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
+    [step] = cache_warm_report.planned(job, [estimate], {})
     assert step == Message("CACHE_WARM_FAMILY", "a", "/a.json")
-    assert list(map(int, re.findall(r"\d+", step))) == [7, 3, 5, *lives]
-    assert cache_warm_report.planned(job, [{**told, "certain": False}], {}) != [step], "estimates must be marked"
+    assert list(map(int, re.findall(r"\d+", step))) == [7, 3, 5, *ttls]
+    assert cache_warm_report.planned(job, [{**estimate, "certain": False}], {}) != [step], "estimates must be marked"
     job = {**job, "rate": 50, "families": {"a": family(warm={"path": "/a", "existing": "replace"}, **more)}}
-    assert cache_warm_report.planned(job, [{**told, "certain": False}], {"a": "rows.json"}) == [
-        Message("CACHE_WARM_REPLACE_FAMILY", ["a", 7, 3, 5, *lives, 50, "rows.json"])
+    assert cache_warm_report.planned(job, [{**estimate, "certain": False}], {"a": "rows.json"}) == [
+        Message("CACHE_WARM_REPLACE_FAMILY", ["a", 7, 3, 5, *ttls, 50, "rows.json"])
     ]
-    assert cache_warm_report.planned(job, [{**told, "why": "it is gone"}], {}) == []
+    assert cache_warm_report.planned(job, [{**estimate, "why": "it is gone"}], {}) == []

@@ -83,7 +83,7 @@ for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
         ("root.crt", "root.key", "needless", "TLS_CA_WRONG_PASSPHRASE"),
     ],
 )
-def test_validates_variables(pem, tmp_path, role, ca, key, passphrase, code):
+def test_validates_ca_certificate_key_and_passphrase_variables(pem, tmp_path, role, ca, key, passphrase, code):
     own = {"certificate": pem.get(ca, ca).strip(), "key": pem.get(key, ""), "passphrase": passphrase}
     errors = validate(role, tmp_path, a=own, b=own)
     assert errors == ([Message(code, f"{role}_ca_")] if code else [])
@@ -151,7 +151,7 @@ def test_application_receives_certificate_without_key(pem, tmp_path):
     assert pem["root.key"].splitlines()[2] not in output
 
 
-def test_reports_expiry(pem, tmp_path, monkeypatch):
+def test_reports_expiring_or_expired_ca_variable(pem, tmp_path, monkeypatch):
     given = {"folder": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
     assert [*certificates.risks(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
     monkeypatch.setattr(time, "time", lambda: 2**33)
@@ -159,7 +159,7 @@ def test_reports_expiry(pem, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(("reason", "errors"), [(NONE, []), (LEFT, [Message("TLS_CA_LOST", "citus_ca_certificate")])])
-def test_needs_no_directory_but_keeps_existing_certificates_trusted(pem, tmp_path, reason, errors):
+def test_ca_variable_needs_no_directory_but_must_trust_existing_certificates(pem, tmp_path, reason, errors):
     reports = [("a", reason), ("b", None)]
     assert certificates.check_presence(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (errors, [])
 

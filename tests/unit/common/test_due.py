@@ -1,4 +1,4 @@
-"""Whether a run has something to do on a host, by what the host has told and what the roles say beside it."""
+"""Whether a host needs changes, given its observed state and the requirements of the roles."""
 
 import copy
 
@@ -6,11 +6,11 @@ import pytest
 from ansible_collections.cistern.core.plugins.action.observe import DUE
 from deep_merge import deep_merge
 
-HELD = {"version": "5:7.0.15-1", "hold": False}
+INSTALLED = {"version": "5:7.0.15-1", "hold": False}
 OBSERVED = {
     "facts": {
         "programs": ["/etc/systemd/system/cistern-redis-backup-cache-2@take.timer"],
-        "packages": dict.fromkeys(("redis-server", "redis-tools", "redis-sentinel"), HELD),
+        "packages": dict.fromkeys(("redis-server", "redis-tools", "redis-sentinel"), INSTALLED),
         "differing_files": [],
     },
     "instance": {"differs": False},
@@ -21,7 +21,7 @@ OBSERVED = {
     "firewall": {"differs": False},
     "node": {
         "differs": False,
-        "facts": {"packages": {"postgresql-15": HELD, "citus": HELD}, "files": ["/start.conf"]},
+        "facts": {"packages": {"postgresql-15": INSTALLED, "citus": INSTALLED}, "files": ["/start.conf"]},
         "tls": {"why": ""},
         "database": {
             "exists": True,
@@ -36,7 +36,7 @@ OBSERVED = {
 }
 APT = {"version": "", "hold": False}
 SERVER = {"packages": ["redis-server", "redis-tools"], "apt": APT}
-ASKED = {
+REQUIREMENTS = {
     "packages": SERVER,
     "instance": SERVER,
     "sentinel": {"packages": ["redis-sentinel"], "apt": APT},
@@ -55,32 +55,32 @@ ASKED = {
     "firewall": {},
     "firewall_left": {},
 }
-LACKS, OTHER = {"redis-server": None}, {"redis-server": {"version": "5:7.0.15-1", "hold": True}}
+SERVER_MISSING, SERVER_HELD = {"redis-server": None}, {"redis-server": {"version": "5:7.0.15-1", "hold": True}}
 
 
-def due(name, observed=None, asked=None):
+def needs_changes(name, observed=None, requirements=None):
     found = deep_merge(copy.deepcopy(OBSERVED), observed or {})
     found["facts"]["packages"] = {name: each for name, each in found["facts"]["packages"].items() if each}
     found["node"]["facts"]["packages"] = {n: each for n, each in found["node"]["facts"]["packages"].items() if each}
-    return bool(DUE[name](found, deep_merge(copy.deepcopy(ASKED[name]), asked or {})))
+    return bool(DUE[name](found, deep_merge(copy.deepcopy(REQUIREMENTS[name]), requirements or {})))
 
 
 @pytest.mark.parametrize("name", DUE)
-def test_a_host_that_is_as_it_should_be_is_not_due(name):
-    assert due(name) is False
+def test_host_without_drift_needs_no_changes(name):
+    assert needs_changes(name) is False
 
 
 @pytest.mark.parametrize(
-    ("name", "observed", "asked"),
+    ("name", "observed", "requirements"),
     [
-        ("packages", {"facts": {"packages": LACKS}}, {}),
-        ("packages", {"facts": {"packages": OTHER}}, {}),
+        ("packages", {"facts": {"packages": SERVER_MISSING}}, {}),
+        ("packages", {"facts": {"packages": SERVER_HELD}}, {}),
         ("packages", {"facts": {"differing_files": ["/etc/apt/x"]}}, {}),
         ("packages", {}, {"apt": {"version": "7.2"}}),
         ("packages", {}, {"apt": {"hold": True}}),
         ("instance", {"instance": {"differs": True}}, {}),
-        ("instance", {"facts": {"packages": LACKS}}, {}),
-        ("instance", {"facts": {"packages": OTHER}}, {}),
+        ("instance", {"facts": {"packages": SERVER_MISSING}}, {}),
+        ("instance", {"facts": {"packages": SERVER_HELD}}, {}),
         ("instance", {"facts": {"differing_files": ["/etc/apt/x"]}}, {}),
         ("instance", {}, {"apt": {"version": "7.2"}}),
         ("instance", {}, {"apt": {"hold": True}}),
@@ -90,7 +90,7 @@ def test_a_host_that_is_as_it_should_be_is_not_due(name):
         ("cache", {"cache": {"differs": True}}, {}),
         ("cache", {}, {"has_files": True}),
         ("backup", {"backup": {"differs": True}}, {}),
-        # units of a backup that is declared no more
+        # Units remain from a backup that is no longer declared.
         ("backup_left", {"facts": {"programs": ["/etc/systemd/system/cistern-redis-backup-cache@verify.timer"]}}, {}),
         ("exporters", {"exporters": {"differs": True}}, {}),
         ("node", {"node": {"differs": True}}, {}),
@@ -104,18 +104,18 @@ def test_a_host_that_is_as_it_should_be_is_not_due(name):
         ("node", {"node": {"database": {"observers": []}}}, {}),
         ("node", {"cluster": {"differs": True}}, {}),
         ("node", {"tables": {"differs": True}}, {}),
-        # its server still runs, or would with the next boot
+        # The server of an absent node is running, or would start at the next boot.
         ("node", {}, {"state": "absent"}),
     ],
 )
-def test_what_makes_a_host_due(name, observed, asked):
-    assert due(name, observed, asked) is True
+def test_detects_drift_that_needs_changes(name, observed, requirements):
+    assert needs_changes(name, observed, requirements) is True
 
 
-def test_a_node_that_has_left_is_not_due_whatever_differs_there():
+def test_removed_citus_node_needs_no_changes_despite_drift():
     observed = {"node": {"differs": True, "facts": {"files": []}}}
-    assert due("node", observed, {"state": "absent"}) is False
+    assert needs_changes("node", observed, {"state": "absent"}) is False
 
 
-def test_an_instance_that_differs_is_nothing_for_apt():
-    assert due("packages", {"instance": {"differs": True}}) is False
+def test_configuration_drift_does_not_trigger_package_tasks():
+    assert needs_changes("packages", {"instance": {"differs": True}}) is False

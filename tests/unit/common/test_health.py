@@ -1,4 +1,4 @@
-"""What a run says of health at its end: what a module makes of what it observed, and what is stated of all hosts."""
+"""The health check at the end of a run: the problems that each module reports, and the overall result."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
@@ -15,7 +15,7 @@ NODES = [{"host": name, "address": f"10.0.0.{number}", "port": 6379} for number,
 DEPLOYMENT = {"name": "cache", "mode": "sentinel", "me": "10.0.0.2 6379", "nodes": NODES, "sentinels": []}
 PRIMARY = {"answers": True, "role": "primary", "of": None, "loading": False, "syncs": False, "offset": 9, "link": False}
 REPLICA = {**PRIMARY, "role": "replica", "of": "10.0.0.1 6379", "link": True}
-WELL = {"10.0.0.1 6379": PRIMARY, "10.0.0.2 6379": REPLICA, "10.0.0.3 6379": REPLICA}
+HEALTHY = {"10.0.0.1 6379": PRIMARY, "10.0.0.2 6379": REPLICA, "10.0.0.3 6379": REPLICA}
 NOT_RUNNING = {
     "version": "7.0.15",
     "running": None,
@@ -36,40 +36,40 @@ def instance(seen=None, decision=None, **more):
         "open": [],
         "decision": settled,
         "node": None,
-        "seen": {"nodes": seen or WELL},
+        "seen": {"nodes": seen or HEALTHY},
     }
     return redis_health.of_instance({"unit": "redis-server.service", "deployment": DEPLOYMENT}, {**have, **more})
 
 
-def test_what_is_whole_is_not_mentioned():
+def test_healthy_deployment_has_no_problems():
     assert instance() == {"instance": [], "deployment": []}
 
 
-def test_a_replica_far_behind_is_no_fault():
-    assert instance({**WELL, "10.0.0.1 6379": {**PRIMARY, "offset": 1 << 40}})["deployment"] == []
+def test_replication_lag_is_not_a_health_problem():
+    assert instance({**HEALTHY, "10.0.0.1 6379": {**PRIMARY, "offset": 1 << 40}})["deployment"] == []
 
 
-def test_a_replica_without_a_link_is_named():
-    seen = {**WELL, "10.0.0.3 6379": {**REPLICA, "link": False}}
+def test_health_reports_replica_with_link_down():
+    seen = {**HEALTHY, "10.0.0.3 6379": {**REPLICA, "link": False}}
     assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_LINK_DOWN", ["c", "a"])]
 
 
-def test_an_instance_that_does_not_answer_is_named():
-    seen = {**WELL, "10.0.0.3 6379": {"answers": False, "why": "timed out"}}
+def test_health_reports_unreachable_replica():
+    seen = {**HEALTHY, "10.0.0.3 6379": {"answers": False, "why": "timed out"}}
     assert instance(seen)["deployment"] == [Message("REDIS_REPLICA_UNREACHABLE", "c", "timed out")]
 
 
-def test_a_deployment_without_a_primary_says_why():
+def test_health_reports_why_the_primary_is_unknown():
     unsettled = Decision(None, False, "a failover of cache is in progress")
     assert instance(decision=unsettled)["deployment"] == [Message("REDIS_PRIMARY_UNKNOWN", unsettled.why)]
 
 
-def test_data_that_could_not_be_written_is_stated():
+def test_health_reports_failed_persistence():
     [text] = instance(unsaved={"rdb_last_bgsave_status": "err"})["instance"]
     assert text == Message("REDIS_PERSISTENCE_FAILED", "rdb_last_bgsave_status", "err")
 
 
-def test_a_server_that_does_not_run_is_stated_once_it_is_installed():
+def test_health_reports_stopped_server_only_if_it_is_installed():
     want = {"unit": "redis-server.service", "deployment": {}}
     assert redis_health.of_instance(want, NOT_RUNNING)["instance"] == [
         Message("UNIT_NOT_RUNNING", "redis-server.service")
@@ -105,31 +105,33 @@ def sentinel(**more):
         ({"running_version": None}, Message("UNIT_NOT_RUNNING", "s.service")),
     ],
 )
-def test_what_is_not_well_for_a_sentinel(more, message):
+def test_health_reports_sentinel_problems(more, message):
     [text] = sentinel(**more)["cache"]
     assert text == message
 
 
-def test_a_sentinel_for_which_all_is_well_says_nothing():
+def test_healthy_sentinel_has_no_problems():
     assert sentinel() == {}
-    # one that left, and which it has not forgotten
+    # A removed peer that this Sentinel still remembers.
     assert sentinel(lost={"cache": {"sentinel": ["10.0.0.9 26379"]}}) == {}
 
 
-def test_each_door_of_an_instance():
+def test_connection_check_logs_in_to_peers_as_the_replication_user():
     want = {"deployment": DEPLOYMENT, "users": [], "addresses": ["*"], "port": 6379, "password": "new"}
-    doors = redis_prove.of_instance(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
-    # not to itself, and not to one that this run does not go through
-    assert [(door["address"], door["user"], door["password"]) for door in doors] == [("10.0.0.1", "replicator", "new")]
+    checks = redis_prove.of_instance(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
+    # The instance itself and hosts outside this run are skipped.
+    assert [(check["address"], check["user"], check["password"]) for check in checks] == [
+        ("10.0.0.1", "replicator", "new")
+    ]
 
 
-def test_a_door_that_stays_closed_says_by_what():
-    door = {"as": "a replica", "address": "127.0.0.1", "port": 1, "user": "", "password": "x", "words": [["PING"]]}
-    with raises(Refused, "REDIS_CONNECTION_CHECK_FAILED", door["as"], ["127.0.0.1", 1, "refused"]):
-        redis_prove.prove([door], patience=0)
+def test_failed_connection_check_names_the_role_endpoint_and_error():
+    check = {"as": "a replica", "address": "127.0.0.1", "port": 1, "user": "", "password": "x", "words": [["PING"]]}
+    with raises(Refused, "REDIS_CONNECTION_CHECK_FAILED", check["as"], ["127.0.0.1", 1, "refused"]):
+        redis_prove.prove([check], patience=0)
 
 
-def test_nodes_of_citus_that_do_not_serve():
+def test_health_reports_inactive_unreachable_and_unsynced_citus_nodes():
     node = {"group": 1, "active": True, "synced": True, "takes": True}
     answer = {"ok": True, "message": ""}
     have = {
@@ -149,7 +151,7 @@ def test_nodes_of_citus_that_do_not_serve():
     ]
 
 
-def test_what_was_proven_counts_before_what_was_observed_and_each_sentence_stands_once():
+def test_health_summary_prefers_verified_results_and_removes_duplicates():
     lost = {"instance": [], "deployment": ["[REDIS_REPLICA_LINK_DOWN] c"]}
     hosts = {
         "a": {"redis_deployment": "cache", "__redis_observed": {"instance": {"health": lost}}},
@@ -161,7 +163,7 @@ def test_what_was_proven_counts_before_what_was_observed_and_each_sentence_stand
                 "sentinel": {"health": {"cache": ["[SENTINEL_NO_QUORUM] NOQUORUM"]}},
             },
             "__redis_proven": {"health": {"instance": [], "deployment": []}},
-            # what was skipped has nothing to say
+            # A skipped task contributes no result.
             "__redis_sentinel_proven": {"skipped": True},
         },
         "d": {
@@ -208,7 +210,7 @@ def registers(observed=(), verified=(), pending=()):
         ),
     ],
 )
-def test_exit_status(hosts, fails, fails_if_strict):
+def test_run_fails_on_critical_problems_or_on_warnings_in_strict_mode(hosts, fails, fails_if_strict):
     for strict, expected in ((False, fails), (True, fails_if_strict)):
         result = health.verdict(dict(zip("ab", hosts, strict=False)), strict)
         assert result.get("failed", False) is expected

@@ -9,7 +9,7 @@ from messages import Message
 
 
 @pytest.mark.parametrize(
-    ("text", "wrong"),
+    ("text", "hint"),
     [
         ("a{{b-long-enough", "!unsafe"),
         ("long-enough{%-for-all", "!unsafe"),
@@ -17,11 +17,11 @@ from messages import Message
         ("{{ nowhere }}", "nowhere"),
     ],
 )
-def test_reports_a_value_that_cannot_be_evaluated(text, wrong):
+def test_reports_a_value_that_cannot_be_evaluated(text, hint):
     inventory = resolve("redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}).inventory
     inventory.source.create_evaluator = lambda variables: Templar(DataLoader(), variables).template
-    why = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
-    assert why == Message("VAR_TEMPLATE_ERROR", wrong) and ("!unsafe" in why) == (wrong == "!unsafe")
+    error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
+    assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in error) == (hint == "!unsafe")
 
 
 HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}

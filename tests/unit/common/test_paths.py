@@ -1,32 +1,32 @@
-"""A path as the file system of a host sees it."""
+"""Normalization and containment of paths on a host."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal, within
 
 
 @pytest.mark.parametrize(
-    ("path", "seen"),
+    ("path", "normalized"),
     [
         ("/var/lib/redis", "/var/lib/redis"),
         ("/var//lib/./redis/", "/var/lib/redis"),
         ("//var/lib/../log", "/var/log"),
-        # no path of a host, which is told elsewhere
+        # A relative path is left unchanged; validation rejects it separately.
         ("var/lib/../log", "var/lib/../log"),
         ("", ""),
     ],
 )
-def test_one_place_has_one_path(path, seen):
-    assert normal(path) == seen
+def test_normalizes_absolute_paths(path, normalized):
+    assert normal(path) == normalized
 
 
-def test_a_link_is_where_it_leads():
+def test_normalization_resolves_known_symlinks():
     real = {"/var/run": "/run", "/var/lock": "/run/lock"}
     assert [normal(path, real) for path in ("/var/run/", "/var/lock", "/var/log")] == ["/run", "/run/lock", "/var/log"]
 
 
 @pytest.mark.parametrize(
-    ("path", "folder", "lies_there"),
+    ("path", "folder", "is_inside"),
     [("/srv/a", "/srv", True), ("/srv", "/srv", True), ("/srv2", "/srv", False), ("/srv", "/srv/a", False)],
 )
-def test_a_folder_has_itself_and_what_is_below_it(path, folder, lies_there):
-    assert within(path, folder) is lies_there
+def test_directory_contains_itself_and_its_descendants(path, folder, is_inside):
+    assert within(path, folder) is is_inside

@@ -33,7 +33,7 @@ def test_alerts_have_the_severity_of_the_run(code):
     assert severities == (set() if code in WITHOUT_ALERT else {problem.severity})
 
 
-def test_table_contains_only_existing_codes():
+def test_severity_table_contains_only_existing_codes():
     assert set(PROBLEMS) - read_codes(*MODULE_UTILS.parent.rglob("*.py")) == set()
 
 

@@ -1,4 +1,4 @@
-"""What YAML makes of a value, and what a person has written: told where the two differ."""
+"""Detection of values that YAML parses differently from how they were written."""
 
 import datetime
 
@@ -30,19 +30,18 @@ def read(tmp_path, text):
         ("a: 190:20:30.15", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 685230.15, "'190:20:30.15'")),
     ],
 )
-def test_what_is_not_what_is_written(tmp_path, text, message):
+def test_rejects_ambiguous_yaml_numbers_and_dates(tmp_path, text, message):
     assert list(misread(read(tmp_path, text))) == [message]
 
 
 @pytest.mark.parametrize(
     "text", ["a: '0770'", "a: 770", "a: -1", "a: 0", "a: 0.25", "a: 0.90", "a: 1e3", "a: [1, 2]", "a: on"]
 )
-def test_what_is_as_it_is_written(tmp_path, text):
+def test_accepts_unambiguous_yaml_values(tmp_path, text):
     assert list(misread(read(tmp_path, text))) == []
 
 
-def test_what_can_no_longer_be_read_is_not_told(tmp_path):
-    """Nobody knows then how it was written."""
+def test_skips_the_ambiguity_check_if_the_source_line_is_gone(tmp_path):
     gone, short = read(tmp_path, "a: 0770"), tmp_path / "short.yml"
     (tmp_path / "vars.yml").unlink()
     assert list(misread(gone)) == []
@@ -52,12 +51,12 @@ def test_what_can_no_longer_be_read_is_not_told(tmp_path):
     assert list(misread(value)) == []
 
 
-def test_a_date_from_nowhere_is_told_as_it_is():
+def test_rejects_date_value_without_a_source_location():
     message = Message("VAR_YAML_UNQUOTED_DATE", "2026-01-02")
     assert list(misread([datetime.date(2026, 1, 2), 7, True])) == [message]
 
 
-def test_a_mode_that_comes_from_nowhere_has_to_be_a_text(tmp_path):
+def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
     def message(value):
         found = redis_directives.problems({"unixsocketperm": value}, redis_schema.load(), "7.0.15")
         return [problem.message for problem in found]
@@ -66,13 +65,13 @@ def test_a_mode_that_comes_from_nowhere_has_to_be_a_text(tmp_path):
     assert message("0770") == message("770") == message(read(tmp_path, "a: 770")["a"]) == []
 
 
-def test_names_that_are_no_text(tmp_path):
-    told = list(misread(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
-    assert told == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
+def test_rejects_mapping_keys_that_are_not_strings(tmp_path):
+    errors = list(misread(read(tmp_path, "{on: {column: x}, 12: y, 'no': 2}")))
+    assert errors == [Message("VAR_YAML_KEY_NOT_STRING", True), Message("VAR_YAML_KEY_NOT_STRING", 12)]
 
 
-def test_a_kind_has_a_plain_name():
+def test_type_name_ignores_ansible_tagged_subclasses():
     class Tagged(datetime.date):
-        """As Ansible's own, which knows where it was written."""
+        """Like the subclasses in which Ansible records a value's origin."""
 
     assert variables.kind_of(Tagged(2026, 1, 2)) == variables.kind_of(datetime.date(2026, 1, 2)) != "date"

@@ -1,4 +1,4 @@
-"""What is wrong with a variable, by what an argument specification says of it."""
+"""Validation of variables against an argument spec."""
 
 import types
 
@@ -22,7 +22,7 @@ def host(broken=None, origins=None, **values):
     [
         ("x", {"type": "str"}),
         (1, {"type": "int"}),
-        # as the command line has them
+        # Strings, as -e passes them.
         ("-7", {"type": "int"}),
         ("0", {"type": "int"}),
         ("yes", {"type": "bool"}),
@@ -40,7 +40,7 @@ def host(broken=None, origins=None, **values):
         ("2", {"type": "int", "choices": [1, 2]}),
     ],
 )
-def test_what_fits_is_not_told(value, option):
+def test_accepts_values_that_match_the_spec(value, option):
     assert variables.wrong(value, option) is None
 
 
@@ -65,7 +65,7 @@ def test_what_fits_is_not_told(value, option):
             {"type": "str", "choices": ["keep", "replace"]},
             Message("VAR_INVALID_CHOICE", "keep", "replace", "'drop'"),
         ),
-        # a bare `yes` is this to YAML
+        # YAML parses an unquoted `yes` as a boolean.
         (True, {"type": "str", "choices": ["off", "both"]}, Message("VAR_WRONG_TYPE", "off", "both", True)),
         (["a"], ENTRIES, Message("VAR_WRONG_TYPE", "'a'")),
         ([{"name": "a"}, {"port": 1}], ENTRIES, Message("VAR_MISSING_KEY", "name")),
@@ -74,19 +74,19 @@ def test_what_fits_is_not_told(value, option):
         ({"port": 1, "mode": "drop"}, MAPPING, Message("VAR_INVALID_CHOICE", "mode", "keep", "replace", "'drop'")),
     ],
 )
-def test_what_does_not_fit_is_told(value, option, problem):
+def test_rejects_values_that_do_not_match_the_spec(value, option, problem):
     assert variables.wrong(value, option) == problem
 
 
 @pytest.mark.parametrize(
-    ("kind", "value", "told"),
+    ("kind", "value", "has_hint"),
     [("list", " [a]", True), ("dict", "{a: 1}", True), ("list", "a", False), ("int", "{", False)],
 )
-def test_a_list_that_came_as_a_text_says_how_to_write_it(kind, value, told):
-    assert (variables.wrong(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is told
+def test_list_or_mapping_passed_as_a_string_gets_an_extra_vars_hint(kind, value, has_hint):
+    assert (variables.wrong(value, {"type": kind}) == Message("VAR_WRONG_TYPE", "-e")) is has_hint
 
 
-def test_a_word_that_yaml_takes_for_a_boolean_says_which_there_are():
+def test_boolean_given_for_a_choice_lists_the_choices():
     options = {"redis_tls": {"type": "str", "choices": ["off", "both"]}}
     assert variables.usable({"redis_tls": True}, options) == (
         {},
@@ -95,7 +95,7 @@ def test_a_word_that_yaml_takes_for_a_boolean_says_which_there_are():
     assert variables.usable({"redis_tls": False}, options) == ({"redis_tls": False}, {})
 
 
-def test_each_variable_is_told_with_its_place():
+def test_reports_every_invalid_variable_with_its_location():
     options = {
         "port": {"type": "int"},
         "name": {"type": "str", "required": True},
@@ -103,7 +103,7 @@ def test_each_variable_is_told_with_its_place():
         "redis_password": {"type": "str"},
         "left": {"type": "int"},
     }
-    said = host(
+    invalid_host = host(
         {"mode": "[VAR_TEMPLATE_ERROR] undefined"},
         {"port": "hosts.yml:3"},
         port="x",
@@ -111,7 +111,7 @@ def test_each_variable_is_told_with_its_place():
         redis_password=1234,
         mode=7,
     )
-    errors = list(variables.problems(said, options, home="group_vars/all"))
+    errors = list(variables.problems(invalid_host, options, home="group_vars/all"))
     assert errors == [
         Message("VAR_TEMPLATE_ERROR", "mode"),
         Message("VAR_UNKNOWN", ["prot", "port"]),
@@ -132,7 +132,7 @@ def test_each_variable_is_told_with_its_place():
         (1234, []),
     ],
 )
-def test_a_password_is_long_and_on_one_line(value, problems):
+def test_password_must_have_16_characters_and_no_line_break(value, problems):
     assert list(variables.password(host(secret=value), "secret")) == problems
 
 
@@ -152,7 +152,7 @@ def test_a_password_is_long_and_on_one_line(value, problems):
         ("eviction", 1, Message("VAR_UNKNOWN_KEY", "evictions")),
     ],
 )
-def test_a_threshold(name, value, problem):
+def test_validates_threshold_names_types_and_ranges(name, value, problem):
     known = {"memory_share", "hit_rate", "hit_rate_lookups", "evictions"}
     found = list(variables.thresholds(host(limits={name: value}), "limits", known))
     assert found == ([problem] if problem else [])
@@ -161,11 +161,11 @@ def test_a_threshold(name, value, problem):
 
 
 @pytest.mark.parametrize(("value", "number"), [("7", 7), (7.9, 7), (None, 5), ("x", 5), ([], 5)])
-def test_what_is_no_number_is_the_default(value, number):
+def test_integer_conversion_falls_back_to_the_default(value, number):
     assert variables.integer(value, 5) == number
 
 
-def test_types_use_yaml_names():
+def test_type_names_in_errors_use_yaml_terms():
     names = [variables.kind_of(value) for value in ({}, [], None, "x", 1.5)]
     assert names[2:] == ["null", "str", "float"] and not {"dict", "list"} & {*names}
 

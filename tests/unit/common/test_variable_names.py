@@ -1,4 +1,4 @@
-"""Case B4: variables of other roles are ignored, and likely mistakes are rejected."""
+"""Variables of other roles are ignored, and likely mistakes are rejected."""
 
 import types
 
@@ -33,7 +33,7 @@ def test_ignores_variables_of_other_roles_without_evaluating_them(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "meant"),
+    ("name", "suggestion"),
     [
         ("redis_prot", "redis_port"),
         ("redis_pasword", "redis_password"),
@@ -43,8 +43,8 @@ def test_ignores_variables_of_other_roles_without_evaluating_them(name):
         ("monitoring_reciever", "monitoring_receivers"),
     ],
 )
-def test_rejects_typos(name, meant):
-    assert validate(name) == [Message("VAR_UNKNOWN", name, meant, "cistern_ignore_variables")]
+def test_rejects_misspelled_variable_names(name, suggestion):
+    assert validate(name) == [Message("VAR_UNKNOWN", name, suggestion, "cistern_ignore_variables")]
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_suggested_directives_are_accepted():
 
 @pytest.mark.parametrize("name", ["redis_prot", "redis_timeout"])
 @pytest.mark.parametrize("ignored", [["redis_prot", "redis_timeout"], "redis_prot,redis_timeout"])
-def test_allow_list_suppresses_both_errors(name, ignored):
+def test_cistern_ignore_variables_suppresses_unknown_variable_errors(name, ignored):
     assert validate(name, cistern_ignore_variables=ignored) == []
 
 

@@ -1,4 +1,4 @@
-"""Who reaches which port, by what the inventory says; whom that is connected new rules would refuse."""
+"""The allowed sources of each port, and the open connections that new rules would block."""
 
 import runpy
 
@@ -27,13 +27,13 @@ def host(name, address, *ports, callers=(), networks=None, machine=None, **value
     )
 
 
-def let_in(hosts, name="a"):
-    """Return {port: networks} of the machine of a host."""
+def allowed_sources(hosts, name="a"):
+    """Return {port: allowed networks} for the machine of a host."""
     found = doors.doors(hosts, OPTIONS, [each.name for each in hosts])
-    return {door["port"]: door["networks"] for door in found[name]["doors"]}
+    return {rule["port"]: rule["networks"] for rule in found[name]["doors"]}
 
 
-def test_peers_come_in_and_whom_the_inventory_allows():
+def test_allows_peers_and_networks_in_firewall_allow():
     allow = ["198.51.100.0/24", "198.51.100.7", "2001:db8::/32"]
     hosts = [
         host("a", "192.0.2.1", REDIS, BUS, callers="abc", firewall_allow=allow),
@@ -43,22 +43,25 @@ def test_peers_come_in_and_whom_the_inventory_allows():
     ]
     assert doors.check(hosts, OPTIONS) == []
     peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
-    # the bus has no password: it is for nodes alone
-    assert let_in(hosts) == {6379: {"ip": [*peers, "198.51.100.0/24"], "ip6": ["2001:db8::/32"]}, 16379: {"ip": peers}}
+    # The cluster bus has no authentication, so only nodes may reach it.
+    assert allowed_sources(hosts) == {
+        6379: {"ip": [*peers, "198.51.100.0/24"], "ip6": ["2001:db8::/32"]},
+        16379: {"ip": peers},
+    }
 
 
-def test_a_machine_has_the_doors_of_its_guarded_hosts():
+def test_machine_protects_only_the_ports_of_hosts_with_the_firewall_enabled():
     hosts = [
         host("a", "192.0.2.1", REDIS),
         host("b", "192.0.2.1", {**REDIS, "port": 6380}, cistern_firewall=False),
         host("c", "192.0.2.1", CITUS, networks={"citus_port": ["198.51.100.0/24"]}),
     ]
-    assert let_in(hosts) == let_in(hosts, "b") == {6379: {}, 5432: {"ip": ["198.51.100.0/24"]}}
+    assert allowed_sources(hosts) == allowed_sources(hosts, "b") == {6379: {}, 5432: {"ip": ["198.51.100.0/24"]}}
     found = doors.doors(hosts, OPTIONS, ["b", "c"])
     assert [each["is_owner"] for each in found.values()] == [False, True, False]
 
 
-def test_a_port_that_there_is_not_is_refused_where_a_server_is_to_have_it():
+def test_rejects_port_out_of_range_unless_it_is_a_spare():
     spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
     assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
     assert doors.check([host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS) == [
@@ -66,16 +69,19 @@ def test_a_port_that_there_is_not_is_refused_where_a_server_is_to_have_it():
     ]
 
 
-def test_a_port_has_one_door_for_all_who_reach_it():
-    """The exporter of a machine is that of each of its hosts; a port where nobody may be is left to who has it."""
-    exporter, beside = {"variable": "monitoring_node_port", "port": 9100}, {"variable": "redis_tls_port", "spare": True}
+def test_shared_port_gets_one_rule_with_all_allowed_sources():
+    """The hosts of a machine share its exporter port. A spare port yields to the server that uses that port."""
+    exporter, spare_port = (
+        {"variable": "monitoring_node_port", "port": 9100},
+        {"variable": "redis_tls_port", "spare": True},
+    )
     hosts = [
-        host("a", "192.0.2.1", exporter, {**beside, "port": 7379}, {**beside, "port": 66000}, callers="c"),
+        host("a", "192.0.2.1", exporter, {**spare_port, "port": 7379}, {**spare_port, "port": 66000}, callers="c"),
         host("b", "192.0.2.1", exporter, {**REDIS, "port": 7379}, callers="d", firewall_allow=["198.51.100.7"]),
         host("c", "192.0.2.3"),
         host("d", "192.0.2.4"),
     ]
-    assert let_in(hosts) == {
+    assert allowed_sources(hosts) == {
         9100: {"ip": ["192.0.2.3", "192.0.2.4", "198.51.100.7"]},
         7379: {"ip": ["192.0.2.4", "198.51.100.7"]},
     }
@@ -102,12 +108,12 @@ def test_a_port_has_one_door_for_all_who_reach_it():
         ({"callers": "ab"}, ["FIREWALL_PEER_ADDRESS_MISSING", "firewall_addresses", ["b", "b.example.com"]]),
     ],
 )
-def test_rejects_invalid_settings(more, error):
+def test_rejects_invalid_firewall_variables(more, error):
     hosts = [host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")]
     assert doors.check(hosts, OPTIONS) == [Message(*error)]
 
 
-# -- the program
+# -- The firewall script on the host
 
 PATH = str(role_files.ROLES / "firewall/files/usr/local/lib/cistern/firewall.py")
 RULES = """
@@ -129,12 +135,12 @@ RULES = """
         (6379, "[2001:db8::2]", True),
         (6379, "[fe80::2]%eth0", True),
         (16379, "192.0.2.1", True),
-        # the machine itself, from another one of its addresses
+        # The machine itself, from another of its addresses.
         (16379, "127.0.0.1", False),
         (22, "203.0.113.1", False),
     ],
 )
-def test_who_would_be_refused(port, address, refused):
+def test_finds_open_connections_that_the_rules_would_block(port, address, refused):
     program = runpy.run_path(PATH)
     lines = [f"0 0 192.0.2.9:{port} {address}:40000", "0 0 127.0.0.1:40000 192.0.2.9:16379"]
     found = program["refused"](RULES, lines)

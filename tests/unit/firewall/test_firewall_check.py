@@ -1,4 +1,4 @@
-"""Which ports of a machine have doors, and for whom: the action itself, in a playbook."""
+"""The protected ports of each machine and their allowed sources, from the firewall_check action in a playbook."""
 
 import json
 import subprocess
@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-FEED, APP, WATCH, SENTINEL = ["192.0.2.1", "192.0.2.2"], "192.0.2.8", "192.0.2.9", "192.0.2.3"
-EXPORTERS = {9100: [WATCH], 9121: [WATCH]}
+FEED, APP, MONITORING, SENTINEL = ["192.0.2.1", "192.0.2.2"], "192.0.2.8", "192.0.2.9", "192.0.2.3"
+EXPORTERS = {9100: [MONITORING], 9121: [MONITORING]}
 
 
 def hosts(*addresses, **more):
@@ -17,8 +17,8 @@ def hosts(*addresses, **more):
 
 
 @pytest.fixture(scope="module")
-def doors(tmp_path_factory):
-    """Return {host: {port: addresses that it lets in}}."""
+def allowed_sources(tmp_path_factory):
+    """Return {host: {port: allowed addresses}}."""
     folder = tmp_path_factory.mktemp("firewall")
     feed = {"redis_deployment": "feed", "redis_mode": "sentinel", "redis_tls": "required"}
     second = {"ansible_host": "192.0.2.5", "redis_deployment": "second", "redis_port": 7379, "redis_instance": "b"}
@@ -26,18 +26,18 @@ def doors(tmp_path_factory):
         "redis": {
             "children": {
                 "feed": {"vars": feed, "hosts": hosts(*FEED)},
-                # on its way back: nobody knows here how far it has come
+                # TLS is being disabled; the current stage is unknown here.
                 "back": {"vars": {"redis_deployment": "back", "redis_tls": "off"}, "hosts": hosts("192.0.2.4")},
-                # a port of its own where the other one would speak TLS
+                # The second instance listens on this one's TLS port.
                 "first": {"vars": {"redis_deployment": "first"}, "hosts": hosts("192.0.2.5")},
                 "second": {"hosts": {"second": second}},
             }
         },
-        # it has no word of TLS, which its deployment has
+        # This host does not set redis_tls, but its deployment does.
         "redis_sentinel": {"hosts": hosts(SENTINEL)},
         "citus_coordinator": {"hosts": hosts("192.0.2.6")},
         "citus": {"children": {"citus_coordinator": {}}},
-        "monitoring": {"hosts": hosts(WATCH)},
+        "monitoring": {"hosts": hosts(MONITORING)},
         "app": {"hosts": hosts(APP)},
     }
     common = {"cistern_firewall": True, "redis_password": "of the test", "citus_password": "of the test"}
@@ -57,29 +57,29 @@ def doors(tmp_path_factory):
     assert done.returncode == 0, done.stdout + done.stderr
     found = json.loads((folder / "found").read_text(encoding="utf-8"))
     return {
-        name: {door["port"]: door["networks"].get("ip", []) for door in machine["doors"]}
+        name: {rule["port"]: rule["networks"].get("ip", []) for rule in machine["doors"]}
         for name, machine in found.items()
     }
 
 
-def test_a_sentinel_of_its_own_speaks_tls_as_its_deployment_does(doors):
+def test_sentinel_only_host_has_its_tls_port_protected(allowed_sources):
     peers = [*FEED, APP]
-    assert doors["h3"] == {26379: peers, 27379: peers, **EXPORTERS}
+    assert allowed_sources["h3"] == {26379: peers, 27379: peers, **EXPORTERS}
 
 
-def test_servers_are_guarded_at_both_ports_whatever_they_speak_now(doors):
-    assert doors["h4"] == {6379: [APP], 7379: [APP], **EXPORTERS}
+def test_plaintext_and_tls_ports_are_protected_even_with_tls_off(allowed_sources):
+    assert allowed_sources["h4"] == {6379: [APP], 7379: [APP], **EXPORTERS}
 
 
-def test_ports_are_in_one_order_whatever_tls_has_come_to(doors):
-    assert [*doors["h1"]] == [6379, 7379, 9100, 9121] == [*doors["h4"]]
+def test_port_order_does_not_depend_on_the_tls_stage(allowed_sources):
+    assert [*allowed_sources["h1"]] == [6379, 7379, 9100, 9121] == [*allowed_sources["h4"]]
 
 
-def test_a_port_that_another_server_has_is_that_servers_alone(doors):
-    assert doors["h5"] == doors["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
+def test_spare_tls_port_yields_to_another_server_on_that_port(allowed_sources):
+    assert allowed_sources["h5"] == allowed_sources["second"] == {6379: [APP], 7379: [APP], 8379: [APP], **EXPORTERS}
 
 
-def test_exporters_let_in_those_who_watch(doors):
-    assert doors["h6"] == {5432: [], 9100: [WATCH], 9187: [WATCH]}
-    # its pages are for people, at monitoring_bind
-    assert doors["h9"] == {9100: []}
+def test_exporter_ports_allow_only_the_monitoring_hosts(allowed_sources):
+    assert allowed_sources["h6"] == {5432: [], 9100: [MONITORING], 9187: [MONITORING]}
+    # The web interfaces are not filtered; monitoring_bind controls access to them.
+    assert allowed_sources["h9"] == {9100: []}

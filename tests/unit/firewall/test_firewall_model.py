@@ -5,12 +5,12 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvar
 from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS, UNIT_FILE
 from local_role import render_file, resolve
 
-DOORS = [{"port": 6379, "what": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
+PORT_RULES = [{"port": 6379, "what": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
 HOSTS = {"a": {"ansible_host": "192.0.2.1"}, "b": {"ansible_host": "192.0.2.1"}, "app": {}}
 
 
-def on(host, doors=DOORS, **registers):
-    check = {"machines": {name: {"is_owner": name == "a", "doors": doors} for name in "ab"}}
+def resolve_host(host, port_rules=PORT_RULES, **registers):
+    check = {"machines": {name: {"is_owner": name == "a", "doors": port_rules} for name in "ab"}}
     results = {name: {"__firewall_check": check, **registers.get(name, {})} for name in HOSTS}
     return resolve("firewall", host, HOSTS, {"redis": ["a", "b"]}, results)
 
@@ -24,33 +24,33 @@ def on(host, doors=DOORS, **registers):
         ("app", {"cistern_firewall": True}, False),
     ],
 )
-def test_is_enabled_if_any_server_sets_the_variable(host, variables, expected):
+def test_firewall_is_enabled_if_any_server_sets_the_variable(host, variables, expected):
     assert SPECS["is_enabled"](resolve("firewall", "a", {**HOSTS, host: variables}, {"redis": ["a", "b"]})) is expected
 
 
-def test_renders_the_rules():
-    variables = on("a")
+def test_renders_the_nftables_rules():
+    variables = resolve_host("a")
     rules = render_file("firewall", variables, SPECS["units"](variables)["files"][-1])["content"]
     assert rules.startswith("# Written") and "tcp dport 6379 ip saddr { 192.0.2.8 } accept" in rules
 
 
-def test_observes_each_machine_once():
-    assert [SPECS["observation"](on(host)).get("due") for host in HOSTS] == [{"firewall": {}}, None, None]
-    assert SPECS["observation"](on("a", [])) == {"due": {"firewall_left": {}}}
+def test_firewall_is_observed_once_per_machine():
+    assert [SPECS["observation"](resolve_host(host)).get("due") for host in HOSTS] == [{"firewall": {}}, None, None]
+    assert SPECS["observation"](resolve_host("a", [])) == {"due": {"firewall_left": {}}}
     assert SPECS["observation"](resolve("firewall", "a", HOSTS)) == {}
 
 
 @pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])
 def test_removes_rules_unless_they_are_known_to_be_absent(programs, expected):
     observed = {} if programs is None else {"__observed": {"facts": {"programs": programs}}}
-    state = SPECS["state"](on("a", [], a=observed))
+    state = SPECS["state"](resolve_host("a", [], a=observed))
     assert (state["is_needed"], state["needs_inspection"]) == (expected, programs is None)
 
 
 @pytest.mark.parametrize(("running", "winner"), [("ab", "a"), ("b", "b")])
-def test_elects_a_host_that_runs_the_role(running, winner):
-    tickets = {host: {"__firewall_ticket": SPECS["election"](on(host))["ticket"]} for host in running}
-    assert [host for host in running if SPECS["election"](on(host, **tickets))["is_winner"]] == [winner]
+def test_elects_one_host_per_machine_to_apply_the_firewall(running, winner):
+    tickets = {host: {"__firewall_ticket": SPECS["election"](resolve_host(host))["ticket"]} for host in running}
+    assert [host for host in running if SPECS["election"](resolve_host(host, **tickets))["is_winner"]] == [winner]
 
 
 @pytest.mark.parametrize(("parent", "expected"), [(role_files.ROLES / "redis", "redis"), ("/srv/roles/redis", None)])

@@ -1,4 +1,4 @@
-"""What a repository offers, asked of apt itself with a small signed repository."""
+"""Package versions in a repository, queried with the real apt against a small signed repository."""
 
 import os
 import shutil
@@ -25,7 +25,7 @@ PACKAGES = {
 
 
 @pytest.mark.parametrize(
-    ("says", "told"),
+    ("output", "message"),
     [
         (
             "W: GPG error: http://x/archive noble InRelease: The following signatures couldn't be verified because the "
@@ -46,12 +46,12 @@ PACKAGES = {
         ("killed\n", "killed"),
     ],
 )
-def test_what_apt_says_names_the_repository(says, told):
-    assert apt_candidates.complaint(says, [SOURCE, OTHER]) == told
+def test_apt_error_names_the_failing_repository(output, message):
+    assert apt_candidates.complaint(output, [SOURCE, OTHER]) == message
 
 
 class Archive:
-    """A folder that has a signed repository, and its key."""
+    """A signed repository in a directory, with its key."""
 
     def __init__(self, folder):
         self.folder, self.home = folder, folder / "home"
@@ -88,7 +88,7 @@ def stanzas():
 
 @pytest.fixture(scope="module")
 def archive():
-    """Not in tmp_path: apt reads as a user of its own, and gpg takes short paths alone."""
+    """Not in tmp_path: apt reads as an unprivileged user, and gpg needs a short path."""
     folder = Path(tempfile.mkdtemp(prefix="archive-"))
     folder.chmod(0o755)
     made = Archive(folder)
@@ -121,35 +121,35 @@ def package(name="cistern-test-15-citus-13.2", version=""):
         ("13.2.10.citus-1", "13.2.10.citus-1"),
     ],
 )
-def test_the_newest_version_that_fits_is_chosen(archive, lists, version, chosen):
+def test_chooses_the_newest_matching_package_version(archive, lists, version, chosen):
     options = lists(archive.source())
     found = apt_candidates.chosen(options, package(version=version), [archive.source()])
     assert found == f"cistern-test-15-citus-13.2={chosen}"
 
 
 @with_apt
-def test_what_a_repository_lacks_is_told_with_what_it_has(archive, lists):
+def test_missing_package_or_version_error_lists_the_available_ones(archive, lists):
     options, sources = lists(archive.source()), [archive.source()]
-    with pytest.raises(apt_candidates.Missing) as told:
+    with pytest.raises(apt_candidates.Missing) as raised:
         apt_candidates.chosen(options, package(version="13.2.3"), sources)
     versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
     where = f"file:{archive.folder} (noble)"
-    assert told.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
-    with pytest.raises(apt_candidates.Missing) as told:
+    assert raised.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
+    with pytest.raises(apt_candidates.Missing) as raised:
         apt_candidates.chosen(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
-    assert told.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
-    assert str(told.value).count("cistern-test") == 4
+    assert raised.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
+    assert str(raised.value).count("cistern-test") == 4
 
 
 @with_apt
-def test_a_repository_leaves_no_trace_on_the_machine(archive, lists):
+def test_querying_a_repository_does_not_change_the_apt_state(archive, lists):
     lists(archive.source())
     assert apt_candidates.versions([], "cistern-test-15-citus-13.2") == []
 
 
 @with_apt
-def test_a_wrong_key_is_told(archive, lists):
+def test_reports_repository_signed_with_a_different_key(archive, lists):
     home = archive.folder / "other"
     home.mkdir(mode=0o700)
     gpg = ["gpg", "--homedir", str(home), "--batch", "--passphrase", ""]
@@ -161,12 +161,12 @@ def test_a_wrong_key_is_told(archive, lists):
 
 
 @with_apt
-def test_a_suite_that_is_not_there_is_told(archive, lists):
+def test_reports_missing_repository_suite(archive, lists):
     with raises(apt_candidates.Missing, "APT_REPOSITORY_UNREADABLE", "jammy"):
         lists(archive.source(suite="jammy"))
 
 
-def test_a_key_that_cannot_be_fetched_is_told(tmp_path):
+def test_reports_signing_key_that_cannot_be_downloaded(tmp_path):
     source = {**SOURCE, "key_url": f"file://{tmp_path}/none"}
     with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
         apt_candidates.key_of(source)

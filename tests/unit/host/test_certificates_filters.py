@@ -1,9 +1,9 @@
-"""Texts of certificates as a run reads them on the controller."""
+"""Reading certificate files on the controller."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 
 
-def test_texts_of_certificates_end_with_one_line_break(tmp_path):
+def test_certificate_text_ends_with_exactly_one_newline(tmp_path):
     (tmp_path / "trusted").mkdir()
     for name, text in {"trusted/b.crt": "B\n\n\n", "trusted/a.crt": "A", "trusted/c.key": "no", "ca.crt": "no"}.items():
         (tmp_path / name).write_text(text, encoding="utf-8")

@@ -1,4 +1,4 @@
-"""Files on a host: what differs, and a replacement that a reader never sees half done."""
+"""Comparing files on a host, and replacing them atomically."""
 
 import grp
 import os
@@ -21,12 +21,12 @@ def want(tmp_path):
     }
 
 
-def found(want):
+def observe_file(want):
     return files.observe([want["path"]])[want["path"]]
 
 
 @pytest.mark.parametrize(
-    ("change", "is_other"),
+    ("change", "differs"),
     [
         ({}, False),
         ({"content": "another text"}, True),
@@ -34,59 +34,61 @@ def found(want):
         ({"mode": "0600"}, True),
         ({"owner": "nobody"}, True),
         ({"group": "nogroup"}, True),
-        # what it says is not known, so that it is only to be there
+        # The content is unknown, so only existence and permissions are compared.
         ({"content": None}, False),
         ({"content": None, "mode": "0644"}, True),
         ({"absent": True}, True),
     ],
 )
-def test_a_file_is_compared_by_its_marks_as_by_itself(want, change, is_other):
+def test_comparison_by_checksum_agrees_with_comparison_by_content(want, change, differs):
     missing = {**want, **change}
     assert files.differs_by_marks(missing, None) == (not change.get("absent", False))
     files.write(want)
-    have = files.marks(found(want))
+    have = files.marks(observe_file(want))
     assert "text" not in have and "✓" not in str(have)
-    assert files.differs_by_marks({**want, **change}, have) == is_other
-    assert bool(files.differs({**want, **change}, found(want))) == is_other
+    assert files.differs_by_marks({**want, **change}, have) == differs
+    assert bool(files.differs({**want, **change}, observe_file(want))) == differs
 
 
-def test_a_file_is_made_once(want):
-    assert files.differs(want, found(want)) == ["missing"]
+def test_written_file_no_longer_differs(want):
+    assert files.differs(want, observe_file(want)) == ["missing"]
     files.write(want)
-    assert files.differs(want, found(want)) == []
+    assert files.differs(want, observe_file(want)) == []
 
 
 @pytest.mark.parametrize(
-    "change, says",
+    "change, attributes",
     [({"content": "other"}, ["content"]), ({"mode": "0600"}, ["mode"]), ({"owner": "nobody"}, ["owner"])],
 )
-def test_what_differs_is_named(want, change, says):
+def test_file_comparison_names_the_differing_attribute(want, change, attributes):
     files.write(want)
-    assert files.differs({**want, **change}, found(want)) == says
+    assert files.differs({**want, **change}, observe_file(want)) == attributes
 
 
-def test_a_folder_has_no_content(want):
+def test_entry_without_content_creates_a_directory(want):
     folder = {**want, "content": None, "mode": "0750"}
     files.write(folder)
-    assert os.path.isdir(folder["path"]) and files.differs(folder, found(folder)) == []
+    assert os.path.isdir(folder["path"]) and files.differs(folder, observe_file(folder)) == []
 
 
-def test_a_failed_write_leaves_the_old_file_and_no_other(want, monkeypatch):
+def test_failed_write_keeps_the_old_file_and_leaves_no_temporary_file(want, monkeypatch):
     files.write(want)
     monkeypatch.setattr(os, "replace", lambda *_names: (_ for _ in ()).throw(OSError("disk")))
     with pytest.raises(OSError, match="disk"):
         files.write({**want, "content": "new"})
-    assert found(want)["text"] == "text ✓\n"
+    assert observe_file(want)["text"] == "text ✓\n"
     assert os.listdir(os.path.dirname(want["path"])) == ["file"]
 
 
-def test_a_diff_hides_what_it_is_told_to(want):
+def test_file_diff_applies_the_masking_function(want):
     files.write(want)
-    shown = files.diff({**want, "content": "secret"}, found(want), show=lambda text: text.replace("secret", "(hidden)"))
+    shown = files.diff(
+        {**want, "content": "secret"}, observe_file(want), show=lambda text: text.replace("secret", "(hidden)")
+    )
     assert shown["after"] == "(hidden)" and shown["before"] == "text ✓\n"
 
 
-def test_folders_on_the_way_can_be_passed_whatever_the_umask(tmp_path):
+def test_created_parent_directories_are_traversable_under_any_umask(tmp_path):
     before = os.umask(0o077)
     try:
         folders.make(str(tmp_path / "a" / "b" / "c"))
@@ -97,19 +99,19 @@ def test_folders_on_the_way_can_be_passed_whatever_the_umask(tmp_path):
         assert stat.S_IMODE((tmp_path / name).stat().st_mode) == 0o755
 
 
-def test_a_folder_that_somebody_cannot_pass_is_named(tmp_path):
+def test_reports_directory_that_a_user_cannot_traverse(tmp_path):
     os.chmod(tmp_path, 0o755)
     closed = tmp_path / "closed"
     closed.mkdir(mode=0o700)
     account = pwd.getpwuid(os.geteuid()).pw_name
     assert folders.closed_to(str(closed / "x" / "y"), account) == ""
-    told = folders.closed_to(str(closed / "x" / "y"), "nobody")
-    # the folders of tests may lie below one that is closed too
-    assert {"0700", account, "nobody"} <= {word.strip(",.()") for word in told.split()}
+    message = folders.closed_to(str(closed / "x" / "y"), "nobody")
+    # The reported directory can be a parent of tmp_path.
+    assert {"0700", account, "nobody"} <= {word.strip(",.()") for word in message.split()}
     assert folders.closed_to("/etc/nothing/there", "nobody-of-this-name") == ""
 
 
-def test_a_file_that_is_replaced_is_whole_or_the_old_one(tmp_path):
+def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):
     path = tmp_path / "file"
     atomic.write(path, "one\r\n", 0o600)
     with pytest.raises(RuntimeError, match="killed"), atomic.replacing(path, 0o644) as file:
@@ -119,8 +121,8 @@ def test_a_file_that_is_replaced_is_whole_or_the_old_one(tmp_path):
     assert os.listdir(tmp_path) == ["file"]
 
 
-def test_a_file_that_is_not_whole_has_the_ending_of_none(tmp_path):
-    """An exporter reads each `.prom` of a folder, a module each `.jsonl`."""
+def test_temporary_file_is_hidden_and_lacks_the_target_suffix(tmp_path):
+    """The node exporter reads every *.prom file in a directory, and a module reads every *.jsonl file."""
     with atomic.replacing(tmp_path / "a.prom", 0o644, modified=9):
         (name,) = os.listdir(tmp_path)
         assert name.startswith(".") and not name.endswith(".prom")
@@ -128,8 +130,8 @@ def test_a_file_that_is_not_whole_has_the_ending_of_none(tmp_path):
     assert (tmp_path / "a.prom").stat().st_mtime == 9
 
 
-def test_files_are_replaced_by_one_function():
-    """One that is moved aside keeps what it has; a second way to write one would forget what the first has learned."""
+def test_only_atomic_py_creates_temporary_files():
+    """A second implementation of atomic writes would miss the fixes made to the first."""
     root = Path(files.__file__).resolve().parents[2]
-    found = [path.name for path in root.rglob("*.py") if "mkstemp(" in path.read_text(encoding="utf-8")]
-    assert found == ["atomic.py"]
+    observe_file = [path.name for path in root.rglob("*.py") if "mkstemp(" in path.read_text(encoding="utf-8")]
+    assert observe_file == ["atomic.py"]

@@ -1,4 +1,4 @@
-"""Numbers of bytes, as people read them."""
+"""Human-readable byte sizes."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size, size
@@ -16,12 +16,12 @@ MIB = 1 << 20
         (1 << 41, "2048.0 GiB", "2048 GiB"),
     ],
 )
-def test_a_size_has_the_unit_that_fits(number, text, narrow):
+def test_formats_size_with_a_binary_unit(number, text, narrow):
     assert (size(number), size(number, narrow=True)) == (text, narrow)
 
 
 @pytest.mark.parametrize(
     ("number", "text"), [(0, "0 bytes"), (9000, "9000 bytes"), (20480, "20 kB"), (80 * MIB, "80 MB"), (3e15, "2728 TB")]
 )
-def test_a_size_is_spelled_as_postgresql_does(number, text):
+def test_formats_size_like_postgresql(number, text):
     assert pg_size(number) == text

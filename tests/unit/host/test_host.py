@@ -1,4 +1,4 @@
-"""What a machine says of itself: sockets and their processes, folders, addresses, names, PostgreSQL, unit files."""
+"""Observing a machine: sockets, processes, directories, addresses, DNS names, PostgreSQL clusters and unit files."""
 
 import os
 import socket
@@ -26,14 +26,14 @@ LISTENER = (
 
 @pytest.fixture
 def server(tmp_path):
-    """A process that listens on the loopback, and works in a folder: (process, port)."""
+    """Yield (process, port) of a process that listens on loopback, with tmp_path as its working directory."""
     words = [sys.executable, "-c", LISTENER]
     with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=tmp_path, text=True) as process:
         yield process, int(process.stdout.readline())
         process.stdin.close()
 
 
-def test_a_listener_is_told_with_its_process(server, tmp_path):
+def test_observes_listener_with_its_process(server, tmp_path):
     process, port = server
     [found] = ports.observe([port])
     assert (found["port"], found["address"]) == (port, "127.0.0.1")
@@ -41,16 +41,16 @@ def test_a_listener_is_told_with_its_process(server, tmp_path):
     assert found["process"]["program"] == os.path.realpath(sys.executable)
     assert found["process"]["folder"] == str(tmp_path)
     assert found["process"]["name"] == sys.executable
-    assert "create_server" not in str(found), "what follows the name may be a secret"
+    assert "create_server" not in str(found), "command-line arguments may contain secrets"
 
 
-def test_a_free_port_has_nobody():
+def test_free_port_has_no_listener():
     with socket.create_server(("127.0.0.1", 0)) as taken:
         free = taken.getsockname()[1]
     assert ports.observe([free]) == []
 
 
-def test_who_is_connected_to_a_port():
+def test_lists_the_peers_connected_to_a_port():
     for family, address in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
         with socket.create_server((address, 0), family=family) as listening:
             port = listening.getsockname()[1]
@@ -59,7 +59,7 @@ def test_who_is_connected_to_a_port():
                 assert ports.peers(port) == {client.getsockname()[:2]}
 
 
-def test_a_process_that_may_not_be_seen_leaves_its_user(server, monkeypatch):
+def test_listener_with_an_unreadable_process_still_reports_its_user(server, monkeypatch):
     def refused(*_):
         raise PermissionError
 
@@ -68,9 +68,9 @@ def test_a_process_that_may_not_be_seen_leaves_its_user(server, monkeypatch):
     assert found["process"] is None and found["user"]
 
 
-def test_root_that_may_not_look_becomes_the_user(server, monkeypatch):
+def test_root_without_proc_access_inspects_the_process_as_its_owner(server, monkeypatch):
     if os.geteuid():
-        pytest.skip("another user is root's to become")
+        pytest.skip("needs root to switch users")
     us, look = os.getpid(), processes._holds
 
     def refused(pid, sockets):
@@ -83,7 +83,7 @@ def test_root_that_may_not_look_becomes_the_user(server, monkeypatch):
     assert found["process"]["pid"] == server[0].pid
 
 
-def test_servers_of_a_folder(server, tmp_path):
+def test_finds_servers_by_working_directory(server, tmp_path):
     with open(f"/proc/{server[0].pid}/comm", encoding="utf-8") as comm:
         name = comm.read()[:6]
     link = tmp_path.parent / "link"
@@ -103,14 +103,14 @@ def test_servers_of_a_folder(server, tmp_path):
         ("0::/\n", ""),
     ],
 )
-def test_the_unit_of_a_process(text, unit, tmp_path, monkeypatch):
+def test_reads_the_unit_of_a_process_from_its_cgroup(text, unit, tmp_path, monkeypatch):
     (tmp_path / "5").mkdir()
     (tmp_path / "5/cgroup").write_text(text, encoding="utf-8")
     monkeypatch.setattr(processes, "PROC", str(tmp_path))
     assert processes.unit(5) == unit
 
 
-@pytest.mark.skipif(sys.byteorder != "little", reason="as a machine of the other order spells them")
+@pytest.mark.skipif(sys.byteorder != "little", reason="the test data is little-endian")
 @pytest.mark.parametrize(
     ("text", "address"),
     [
@@ -120,17 +120,17 @@ def test_the_unit_of_a_process(text, unit, tmp_path, monkeypatch):
         ("00000000000000000000000000000000", "::"),
     ],
 )
-def test_an_address_of_the_kernels_table(text, address):
+def test_parses_addresses_from_proc_net_tcp(text, address):
     assert ports.spelled(text) == address
 
 
-def test_addresses_that_the_machine_has_not():
+def test_finds_bind_addresses_that_the_machine_lacks():
     wanted = ["127.0.0.1", "203.0.113.11", "a.example.net", "0.0.0.0"]
     assert addresses.unusable(wanted) == ["203.0.113.11"]
     assert "127.0.0.1" not in addresses.own() and "203.0.113.11" not in addresses.own()
 
 
-def test_names_are_resolved_at_once_and_not_waited_for(monkeypatch, tmp_path):
+def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
     released = threading.Event()
 
     def slowly(name, *_args, **_more):
@@ -156,24 +156,24 @@ def test_names_are_resolved_at_once_and_not_waited_for(monkeypatch, tmp_path):
     }
 
 
-def test_a_name_is_the_same_in_capitals_and_with_its_dot():
+def test_endpoint_key_ignores_case_and_trailing_dot():
     assert redis_topology.endpoint_key("Redis-1.Example.NET.", 6379) == redis_topology.endpoint_key(
         "redis-1.example.net", "6379"
     )
 
 
-def test_a_name_to_listen_on_that_is_elsewhere(monkeypatch):
-    there = {"here.net": ["203.0.113.9", "127.0.0.1"], "nat.net": ["203.0.113.9"], "gone.net": [], "slow.net": []}
-    told = {name: {"addresses": each, "why": names.SLOW if name == "slow.net" else ""} for name, each in there.items()}
-    monkeypatch.setattr(names, "resolve", lambda _names: told)
-    binds = [{"addresses": [*there, "127.0.0.1"]}]
+def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
+    dns = {"here.net": ["203.0.113.9", "127.0.0.1"], "nat.net": ["203.0.113.9"], "gone.net": [], "slow.net": []}
+    answers = {name: {"addresses": each, "why": names.SLOW if name == "slow.net" else ""} for name, each in dns.items()}
+    monkeypatch.setattr(names, "resolve", lambda _names: answers)
+    binds = [{"addresses": [*dns, "127.0.0.1"]}]
     found = claims.observe(
         {"ours": [], "ports": [], "folders": [], "units": [], "binds": binds, "clusters": None, "names": []}
     )
     assert found["unusable"] == ["nat.net", "gone.net"]
 
 
-def test_clusters_of_postgresql(tmp_path):
+def test_observes_postgresql_clusters_from_their_configuration(tmp_path):
     folder = tmp_path / "15/main"
     (folder / "conf.d").mkdir(parents=True)
     (folder / "postgresql.conf").write_text(
@@ -181,30 +181,30 @@ def test_clusters_of_postgresql(tmp_path):
         encoding="utf-8",
     )
     pattern = f"{tmp_path}/*/*/postgresql.conf"
-    told = {"name": "15/main", "port": 5432, "folder": "/srv/data", "start": "auto"}
-    assert postgresql.observe(pattern) == [told]
+    cluster = {"name": "15/main", "port": 5432, "folder": "/srv/data", "start": "auto"}
+    assert postgresql.observe(pattern) == [cluster]
     (folder / "conf.d/own.conf").write_text("port 5433\n", encoding="utf-8")
     (folder / "start.conf").write_text("# automatic\nmanual\n", encoding="utf-8")
-    assert postgresql.observe(pattern) == [{**told, "port": 5433, "start": "manual"}]
+    assert postgresql.observe(pattern) == [{**cluster, "port": 5433, "start": "manual"}]
 
 
-def test_a_unit_file_in_place_of_the_packages(tmp_path):
+def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
     assert claims.unit_file("redis-server@a.service", [str(tmp_path)]) is None
     file = tmp_path / "redis-server@.service"
     file.write_text("[Service]\nExecStartPre=/bin/true\nExecStart=-/opt/redis-server /x\n", encoding="utf-8")
     found = claims.unit_file("redis-server@a.service", [str(tmp_path)])
     assert found == {"path": str(file), "program": "/opt/redis-server"}
-    # one that a run has written
+    # A unit file written by the collection.
     file.write_text("# Written by Cistern\n" + file.read_text(encoding="utf-8"), encoding="utf-8")
     assert claims.unit_file("redis-server@a.service", [str(tmp_path)]) is None
     assert unit_overrides.observe("redis-server@a.service", [str(tmp_path)]) == {}
     file.unlink()
-    # what systemctl enable makes is a link to the package's; a masked one is a link to nothing
+    # An enabled unit links to the packaged file, and a masked unit links to /dev/null.
     file.symlink_to("/dev/null")
     assert claims.unit_file("redis-server@a.service", [str(tmp_path)]) is None
 
 
-def test_what_drop_ins_say_of_a_unit(tmp_path):
+def test_observes_unit_overrides_with_systemd_precedence(tmp_path):
     folders = [str(tmp_path / "etc"), str(tmp_path / "run")]
 
     def write(path, *lines):
@@ -221,19 +221,19 @@ def test_what_drop_ins_say_of_a_unit(tmp_path):
     package = {"path": "", "value": ""}
     found = unit_overrides.observe(unit, folders)["ExecStart"]
     assert found == [package, {"path": second, "value": "/y    --z 1"}]
-    # of the same name in a folder that counts for more: taken back, and said anew
+    # An empty assignment in a later drop-in resets the list.
     other = write(f"run/{unit}.d/zz.conf", "ExecStart=", "ExecStart=/z", "[Unit]", "User=nobody")
     write("etc/redis-.service.d/user.conf", "User=bob", "User=eve")
     found = unit_overrides.observe(unit, folders)
     assert found["ExecStart"] == [{"path": other, "value": "/z"}]
     assert [each["value"] for each in found["User"]] == ["eve"]
-    # an empty one leaves nothing of it, and hides that of its name
+    # A drop-in with the same name in /etc hides the one in /run.
     write(f"etc/{unit}.d/zz.conf", "User=")
     (tmp_path / "etc/redis-server@.service.d/second.conf").unlink()
     assert unit_overrides.observe(unit, folders) == {}
 
 
-def test_what_comes_before_ours_does_not_count(tmp_path):
+def test_ignores_drop_ins_that_the_managed_drop_in_overrides(tmp_path):
     folder = tmp_path / "prometheus.service.d"
     folder.mkdir()
     for name in ("a.conf", "cistern.conf"):
@@ -244,7 +244,7 @@ def test_what_comes_before_ours_does_not_count(tmp_path):
     assert found == {"path": f"{folder}/override.conf", "value": "/o"}
 
 
-def test_a_whole_unit_file_of_its_own_counts_as_one_command(tmp_path):
+def test_full_unit_file_counts_as_an_exec_start_override(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
     [found] = unit_overrides.observe("redis-server.service", [str(tmp_path)])["ExecStart"]
@@ -252,7 +252,7 @@ def test_a_whole_unit_file_of_its_own_counts_as_one_command(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("wanted", "there", "taken"),
+    ("wanted", "listening", "overlaps"),
     [
         (["127.0.0.1"], "127.0.0.1", True),
         (["127.0.0.1"], "10.0.0.5", False),
@@ -270,16 +270,16 @@ def test_a_whole_unit_file_of_its_own_counts_as_one_command(tmp_path):
         (["a.example.net"], "10.0.0.5", True),
     ],
 )
-def test_whether_two_servers_are_in_each_others_way(wanted, there, taken):
-    assert judge.overlap(wanted, there) is taken
+def test_detects_overlapping_bind_addresses(wanted, listening, overlaps):
+    assert judge.overlap(wanted, listening) is overlaps
 
 
-def test_nothing_is_looked_for_where_nothing_is_claimed():
+def test_observes_nothing_if_no_resources_are_required():
     assert claims.observe({}) == {} and claims.observe(None) == {}
 
 
 def test_observes_a_listener_with_all_other_resources(server):
-    asked = {
+    required = {
         "ours": [],
         "ports": [{"port": server[1]}],
         "folders": [{"path": "/var/lib/redis"}],
@@ -288,18 +288,18 @@ def test_observes_a_listener_with_all_other_resources(server):
         "clusters": [],
         "names": [],
     }
-    assert claims.observe(asked)["listeners"]
+    assert claims.observe(required)["listeners"]
 
 
-def test_a_process_that_ends_while_it_is_read_is_none(monkeypatch):
-    """A worker of a server that has just ended has no unit any more, and is nobody's server."""
+def test_ignores_process_that_exits_while_it_is_read(monkeypatch):
+    """A child of a server that has just exited has no unit, and must not be reported as an unmanaged server."""
     monkeypatch.setattr(processes, "_link", lambda path: "" if path.endswith("/exe") else os.readlink(path))
     with open(f"/proc/{os.getpid()}/comm", encoding="utf-8") as file:
         name = file.read().strip()
     assert processes.in_folders([os.getcwd()], (name,)) == []
 
 
-def test_servers_that_start_at_boot_are_told_with_what_their_files_say(tmp_path):
+def test_observes_port_and_directory_of_servers_enabled_at_boot(tmp_path):
     wants = tmp_path / "multi-user.target.wants"
     wants.mkdir()
     conf = tmp_path / "6379.conf"
@@ -320,10 +320,10 @@ def test_servers_that_start_at_boot_are_told_with_what_their_files_say(tmp_path)
         (wants / name).write_text(f"[Service]\n{line}\n", encoding="utf-8")
     (tmp_path / "data").symlink_to("/srv/redis")
     claimed = [f"{tmp_path}/data"]
-    told = at_boot.observe(["ours.service"], claimed, f"{tmp_path}/*.wants/*.service")
-    found = {each["unit"]: each for each in told}
+    servers = at_boot.observe(["ours.service"], claimed, f"{tmp_path}/*.wants/*.service")
+    found = {each["unit"]: each for each in servers}
     assert sorted(found) == ["redis-sentinel.service", "redis-server@6379.service", "redis.service"]
-    # a Sentinel works in the folder of the server, and has no data
+    # Sentinel shares the server's working directory, but stores no data there.
     assert (found["redis-sentinel.service"]["port"], found["redis-sentinel.service"]["folder"]) == (26379, "")
     assert found["redis.service"] == {
         "unit": "redis.service",

@@ -1,8 +1,9 @@
-"""What is said where a machine has what a run claims of it: each file of cases/host/checks is one case.
+"""Conflicts between the resources that a run requires and those in use on a machine.
 
-`redis`, `sentinels`, `citus` and `watched` are inventory hosts with what the inventory `says` of each, its `machine`,
-and what was `found` there, laid over a machine that has nothing; one without was not asked. `errors` and `warnings` are
-[CODE, value, ...], in order. `origins` are variables that were written in hosts.yml:1.
+Each file in cases/host/checks is one case. `redis`, `sentinels`, `citus` and `watched` are inventory hosts, each with
+its variables (`says`), its `machine`, and its observed state (`found`), which overrides an empty machine. A host
+without `found` was not observed. `errors` and `warnings` are [CODE, value, ...], in order. `origins` lists the
+variables that are located at hosts.yml:1.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
@@ -20,11 +21,11 @@ from case_files import Cases
 from messages import expected
 
 CASES = Cases("host/checks", "redis", "citus", "watched", "sentinels", "errors", "warnings")
-NOTHING = {
+EMPTY_MACHINE = {
     **dict.fromkeys(("listeners", "servers", "at_boot", "unusable", "own", "lacks", "clusters"), []),
     **dict.fromkeys(("units", "overrides", "names"), {}),
 }
-FOUND = {
+ENTRY_DEFAULTS = {
     "listeners": {"port": 6379, "address": "0.0.0.0", "user": "redis", "suspects": [], "process": None},
     "servers": {
         "pid": 7,
@@ -40,11 +41,11 @@ PASSWORD = "long enough for all"
 
 
 def found(reported):
-    reported = {**NOTHING, **reported}
-    for what, usual in FOUND.items():
-        reported[what] = [{**usual, **each} for each in reported[what]]
+    reported = {**EMPTY_MACHINE, **reported}
+    for section, usual in ENTRY_DEFAULTS.items():
+        reported[section] = [{**usual, **each} for each in reported[section]]
     for each in reported["listeners"]:
-        each["process"] = each["process"] and {**FOUND["servers"], **each["process"]}
+        each["process"] = each["process"] and {**ENTRY_DEFAULTS["servers"], **each["process"]}
     usual = {"addresses": [], "why": "", "in_hosts": False}
     reported["names"] = {name: {**usual, **answer} for name, answer in reported["names"].items()}
     for answer in reported["names"].values():
@@ -52,7 +53,7 @@ def found(reported):
     return reported
 
 
-def of(kind, name, host, **more):
+def make_host(kind, name, host, **more):
     values = {"redis_deployment": "cache", "redis_password": PASSWORD, **(host.get("says") or {})}
     return kind(
         name=name,
@@ -65,31 +66,31 @@ def of(kind, name, host, **more):
 
 
 def claims_of_redis(case):
-    """Return (claims, instances, hosts of Sentinels, deployments)."""
+    """Return (required resources, instances, Sentinel hosts, deployments)."""
     usual = {"baseline": {}, "mode_baseline": {}}
     made = {
-        group: [of(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
+        group: [make_host(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
         for group in ("redis", "sentinels")
     }
     instances, options = made["redis"], redis_schema.options()
-    everyone = {each.name: each for each in instances}
-    sentinel_hosts = [everyone.get(each.name, each) for each in made["sentinels"]]
+    by_name = {each.name: each for each in instances}
+    sentinel_hosts = [by_name.get(each.name, each) for each in made["sentinels"]]
     deployments = redis_deployments.linked(redis_deployments.deployments(instances, sentinel_hosts, options))
     claims = host_claims.of_redis(instances, sentinel_hosts, deployments, options)
     return claims, instances, sentinel_hosts, deployments
 
 
-def of_redis(case, reported):
+def check_redis(case, reported):
     claims, *hosts = claims_of_redis(case)
     return host_checks.of_redis(claims, reported, *hosts)
 
 
 def claims_of_citus(case):
-    nodes = [of(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
+    nodes = [make_host(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
     return host_claims.of_citus(nodes, citus_schema.options()), nodes
 
 
-def of_citus(case, reported):
+def check_citus(case, reported):
     claims, nodes = claims_of_citus(case)
     return host_checks.of_citus(claims, reported, nodes)
 
@@ -97,29 +98,29 @@ def of_citus(case, reported):
 def claims_of_monitoring(case):
     parts = ("watches", "instance", "sentinel", "node", "fallback")
     hosts = [
-        of(monitoring_host.Host, name, host, **{part: host[part] for part in parts if part in host})
+        make_host(monitoring_host.Host, name, host, **{part: host[part] for part in parts if part in host})
         for name, host in case["watched"].items()
     ]
     return host_claims.of_monitoring(hosts, role_files.options("monitoring"))
 
 
-def of_monitoring(case, reported):
+def check_monitoring(case, reported):
     claims = claims_of_monitoring(case)
     return [text for host in reported for text in judge.problems(claims[host], reported[host])], []
 
 
-def test_there_are_cases():
+def test_host_check_case_files_exist():
     assert len(CASES) >= 25
 
 
 @CASES.each
-def test_case(path):
+def test_host_conflicts_match_case_file(path):
     case = CASES.read(path)
-    groups = {"redis": of_redis, "citus": of_citus, "watched": of_monitoring}
-    judged = next(each for group, each in groups.items() if group in case)
+    groups = {"redis": check_redis, "citus": check_citus, "watched": check_monitoring}
+    check = next(each for group, each in groups.items() if group in case)
     hosts = {name: host for group in (*groups, "sentinels") for name, host in (case.get(group) or {}).items()}
     reported = {name: found(host["found"]) for name, host in hosts.items() if "found" in host}
-    assert judged(case, reported) == (expected(case.get("errors")), expected(case.get("warnings")))
+    assert check(case, reported) == (expected(case.get("errors")), expected(case.get("warnings")))
 
 
 class HostVars(dict):
@@ -127,14 +128,14 @@ class HostVars(dict):
         return self[name].get(register, {})
 
 
-def test_what_a_host_told_is_found_in_its_register_or_in_a_part_of_it():
+def test_reads_facts_from_a_register_or_one_of_its_parts():
     hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
     assert host_checks.facts_of(hostvars, "a", "told") == {"of": "all"}
     assert host_checks.facts_of(hostvars, "a", "told", "redis") == {"of": "redis"}
     assert host_checks.facts_of(hostvars, "a", "told", "citus") == {} == host_checks.facts_of(hostvars, "b", "told")
 
 
-def test_of_those_that_claim_something_the_ones_that_answered_are_told():
+def test_collects_observations_only_from_checked_hosts_that_responded():
     hostvars = HostVars(
         a={"told": {"facts": {"host": {"own": []}}}},
         b={"told": {"facts": {}}},
@@ -142,20 +143,20 @@ def test_of_those_that_claim_something_the_ones_that_answered_are_told():
         d={"told": {"facts": {"host": {"own": []}}}},
         e={},
     )
-    asked = dict.fromkeys("abce", {})
-    assert host_checks.observed(asked, hostvars, "told") == {"a": {"own": []}}
-    assert host_checks.observed(asked, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
+    required = dict.fromkeys("abce", {})
+    assert host_checks.observed(required, hostvars, "told") == {"a": {"own": []}}
+    assert host_checks.observed(required, hostvars, "told", "redis") == {"c": {"own": ["10.0.0.3"]}}
 
 
-def test_nothing_is_claimed_where_nothing_was_asked():
+def test_no_conflicts_without_required_resources():
     assert judge.problems({}, {}) == []
 
 
-# -- what is claimed
+# -- Required resources
 
 
-def brief(claims):
-    """Return of the claims of a host what is looked for on its machine."""
+def summarize(claims):
+    """Return a compact form of a host's required resources."""
     return {
         "ours": claims["ours"],
         "ports": {each["variable"]: (each["port"], each["addresses"]) for each in claims["ports"]},
@@ -166,7 +167,7 @@ def brief(claims):
     }
 
 
-def test_what_an_instance_and_a_sentinel_claim():
+def test_lists_resources_required_by_instances_and_sentinels():
     own = {"redis_instance": "x", "redis_config": {"tls-port": 6390, "bind-source-addr": "10.0.0.1"}}
     shared = {"redis_mode": "sentinel"}
     claims, *_hosts = claims_of_redis(
@@ -194,7 +195,7 @@ def test_what_an_instance_and_a_sentinel_claim():
     )  # fmt: skip
     ours = ["redis-sentinel.service", "redis-server.service", "redis-server@x.service"]
     bind = ["127.0.0.1", "-10.0.0.9", "-c.net", "*", "::*", "b.net", "localhost"]
-    found = {host: brief(each) for host, each in claims.items()}
+    found = {host: summarize(each) for host, each in claims.items()}
     assert found["a"] == {
         "ours": ours,
         "ports": {
@@ -208,7 +209,7 @@ def test_what_an_instance_and_a_sentinel_claim():
         },
         "binds": {
             "bind-source-addr": (["10.0.0.1"], False),
-            # what is marked with - may be missing, and everywhere is no address
+            # Optional addresses (prefixed with -) and wildcards need not exist.
             "redis_bind": (["127.0.0.1", "b.net", "localhost"], True),
             "redis_sentinel_bind": (["127.0.0.1", "a.net"], True),
         },
@@ -230,34 +231,39 @@ def test_what_an_instance_and_a_sentinel_claim():
         "binds": {"redis_sentinel_bind": (["127.0.0.1", "10.0.0.3"], True)},
         "names": ["a.net"],
     }
-    # one alone has nobody who would look for it
+    # No peer needs to resolve the name of a standalone instance.
     assert found["d"]["names"] == []
 
 
-def test_a_host_that_runs_nothing_of_redis_claims_nothing():
+def test_sentinel_host_without_a_monitored_deployment_requires_nothing():
     claims, *_hosts = claims_of_redis({"redis": {"a": {}}, "sentinels": {"s": {"says": {"redis_deployment": "cache"}}}})
     assert list(claims) == ["a"]
 
 
-def test_what_a_node_of_citus_claims():
-    says = {"postgresql_version": "17", "citus_port": "5433"}
+def test_lists_resources_required_by_citus_nodes():
+    variables = {"postgresql_version": "17", "citus_port": "5433"}
     claims, _nodes = claims_of_citus(
         {
             "citus": {
                 "a": {
                     "machine": "m",
-                    "says": {**says, "citus_address": "a.net", "citus_bind": ["10.0.0.1", "*", "c.net"]},
+                    "says": {**variables, "citus_address": "a.net", "citus_bind": ["10.0.0.1", "*", "c.net"]},
                 },
                 "b": {
                     "machine": "m",
-                    "says": {**says, "citus_address": "10.0.0.2", "citus_cluster": "b", "citus_data_dir": "/srv/b"},
+                    "says": {
+                        **variables,
+                        "citus_address": "10.0.0.2",
+                        "citus_cluster": "b",
+                        "citus_data_dir": "/srv/b",
+                    },
                 },
-                "c": {"says": {**says, "citus_address": "gone.net", "citus_node_state": "absent"}},
+                "c": {"says": {**variables, "citus_address": "gone.net", "citus_node_state": "absent"}},
             }
         }
     )
     ours = ["postgresql@17-citus.service", "postgresql@17-b.service"]
-    assert {host: brief(each) for host, each in claims.items()} == {
+    assert {host: summarize(each) for host, each in claims.items()} == {
         "a": {
             "ours": ours,
             "ports": {"citus_port": (5433, ["10.0.0.1", "*", "c.net"])},
@@ -278,13 +284,13 @@ def test_what_a_node_of_citus_claims():
     assert claims["a"]["clusters"] == claims["b"]["clusters"] == ["17/citus", "17/b"]
 
 
-def test_a_node_that_is_alone_is_looked_for_by_nobody():
+def test_single_citus_node_requires_no_name_resolution():
     alone = {"citus_address": "a.net", "citus_bind": ["10.0.0.1"]}
     claims, _nodes = claims_of_citus({"citus": {"a": {"says": alone}}})
     assert claims["a"]["names"] == []
 
 
-def test_what_the_monitoring_claims():
+def test_lists_resources_required_by_monitoring():
     node = "prometheus-node-exporter.service"
     exporters = {
         "monitoring_node_port": (9100, ["10.0.0.1"]), "monitoring_redis_port": (9121, ["10.0.0.1"]),
@@ -300,7 +306,7 @@ def test_what_the_monitoring_claims():
             }
         }
     )
-    found = {host: brief(each) for host, each in claims.items()}
+    found = {host: summarize(each) for host, each in claims.items()}
     assert found["a"]["ports"] == found["b"]["ports"] == exporters
     assert found["a"]["ours"] == [node, "prometheus-redis-exporter.service", "prometheus-postgres-exporter.service"]
     assert found["c"]["ports"] == {"monitoring_node_port": (9100, ["10.0.0.3"])}
@@ -315,5 +321,10 @@ def test_what_the_monitoring_claims():
         "monitoring_bind": (["10.0.0.5"], False),
     }
     assert found["d"]["ours"] == [node, "prometheus.service", "prometheus-alertmanager.service"]
-    made_by = {host: [each["path"] for each in claim["needs"]] for host, claim in claims.items()}
-    assert made_by == {"a": ["/etc/cistern/cistern-exporter.password"], "b": made_by["a"], "c": [], "d": []}
+    required_files = {host: [each["path"] for each in claim["needs"]] for host, claim in claims.items()}
+    assert required_files == {
+        "a": ["/etc/cistern/cistern-exporter.password"],
+        "b": required_files["a"],
+        "c": [],
+        "d": [],
+    }

@@ -1,4 +1,4 @@
-"""Whether the Python of a host has what changes need: one that apt's packages do not reach is named before a change."""
+"""Detection of a Python interpreter that cannot import the libraries that apt installs."""
 
 import sys
 
@@ -8,12 +8,12 @@ from messages import Message
 
 
 @pytest.fixture
-def of_its_own(monkeypatch):
+def custom_python(monkeypatch):
     monkeypatch.setattr(libraries, "PACKAGED", "/nowhere")
     monkeypatch.setattr(sys, "executable", "/opt/py/bin/python")
 
 
-def test_a_python_of_its_own_lacks_what_apt_installs(of_its_own):
+def test_reports_library_missing_from_a_custom_python(custom_python):
     [text] = libraries.lacking(["json", "nobody_has_this"], ["python3-nobody"])
     assert text == Message(
         "HOST_PYTHON_LIBRARY_MISSING",
@@ -25,17 +25,17 @@ def test_a_python_of_its_own_lacks_what_apt_installs(of_its_own):
     assert "json" not in text
 
 
-def test_one_that_has_the_library_is_fine(of_its_own):
+def test_accepts_custom_python_that_has_the_library(custom_python):
     assert libraries.lacking(["json"], ["python3-json"]) == []
 
 
-def test_that_of_the_system_gets_it_from_apt(monkeypatch, tmp_path):
+def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, tmp_path):
     system = tmp_path / f"python{sys.version_info[0]}.{sys.version_info[1]}"
     system.touch()
     monkeypatch.setattr(libraries, "SYSTEM", str(system))
     monkeypatch.setattr(libraries, "PACKAGED", "/packaged")
     monkeypatch.setattr(sys, "path", [*sys.path, "/packaged"])
     assert libraries.lacking(["nobody_has_this"], ["python3-nobody"]) == []
-    # what is compiled for another version cannot be loaded
+    # Extensions built for another Python version cannot be imported.
     monkeypatch.setattr(libraries, "SYSTEM", str(tmp_path / "python3.1"))
     assert libraries.lacking(["nobody_has_this"], ["python3-nobody"]) != []

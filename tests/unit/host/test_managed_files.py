@@ -1,4 +1,4 @@
-"""The action `managed_files`, from a template on the controller to a file, in one module run on this machine."""
+"""The managed_files action, run in a play against localhost."""
 
 import getpass
 import grp
@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 @pytest.fixture
 def play(tmp_path):
-    """Run a play with one task of the action; returns its output."""
+    """Return a function that runs the action in a play and returns the output."""
     (tmp_path / "templates").mkdir()
     (tmp_path / "templates/a.j2").write_text("# {{ who }}\n{% if true %}\nline\n{% endif %}\n", encoding="utf-8")
     (tmp_path / "templates/b.j2").write_text("{% include 'included/c.j2' +%}\nend\n", encoding="utf-8")
@@ -47,7 +47,7 @@ def play(tmp_path):
     return run
 
 
-def test_files_are_rendered_written_once_and_taken_away(play, tmp_path):
+def test_managed_files_are_written_idempotently_and_removed(play, tmp_path):
     made, key = tmp_path / "etc/a", tmp_path / "etc/key"
     wanted = [{"template": "a.j2", "path": str(made)}, {"source": "key", "path": str(key)}]
     assert "changed=1" in play(*wanted, options=["--check"]) and not made.exists()
@@ -58,20 +58,20 @@ def test_files_are_rendered_written_once_and_taken_away(play, tmp_path):
     assert "changed=1" in play({**wanted[0], "absent": True}) and not made.exists()
 
 
-def test_a_template_includes_what_lies_beside_it(play, tmp_path):
+def test_managed_template_can_include_other_templates(play, tmp_path):
     play({"template": "b.j2", "path": str(tmp_path / "b")})
     assert (tmp_path / "b").read_text(encoding="utf-8") == "für dich\nx\nend\n"
 
 
-def test_a_secret_is_in_no_output(play, tmp_path):
+def test_secret_file_content_is_not_in_verbose_or_diff_output(play, tmp_path):
     secret = {"template": "a.j2", "path": str(tmp_path / "secret"), "secret": True}
     output = play(secret, options=["-vvv", "--diff"])
     assert (tmp_path / "secret").read_text(encoding="utf-8") == "# für dich\nline\n"
     assert "# für dich" not in output and "changed=1" in output
 
 
-def test_a_secret_that_is_not_wanted_hides_nothing_else(play, tmp_path):
-    """Of a secret without a password a line break is left, and Ansible would hide every one in the output."""
+def test_absent_secret_file_does_not_mask_other_output(play, tmp_path):
+    """An empty password renders as a single newline, and Ansible would then mask every newline in the output."""
     gone = {"content": "\n", "path": str(tmp_path / "gone"), "secret": True, "absent": True}
     output = play(gone, {"template": "a.j2", "path": str(tmp_path / "made")}, options=["--diff"])
     assert "+# für dich\n+line\n" in output

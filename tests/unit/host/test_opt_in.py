@@ -1,4 +1,4 @@
-"""Case B4: the firewall and monitoring need an opt-in, and a missing one never removes them."""
+"""The firewall and monitoring need an opt-in, and a missing opt-in never removes them."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import facts

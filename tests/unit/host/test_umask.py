@@ -1,4 +1,4 @@
-"""What modules make can be passed by whom it is for, whatever the umask of the session on the host."""
+"""Files and directories get the intended permissions regardless of the session's umask."""
 
 import importlib
 import os
@@ -18,31 +18,31 @@ MODULES = sorted(
 
 
 @pytest.fixture
-def hardened():
+def strict_umask():
     before = os.umask(0o077)
     yield
     os.umask(before)
 
 
-class Begun(Exception):
-    """The module has come to reading its options."""
+class ModuleStarted(Exception):
+    """Raised when the module starts to parse its options."""
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_a_module_begins_with_the_umask_of_a_system_service(hardened, monkeypatch, name):
+def test_module_sets_umask_022_at_start(strict_umask, monkeypatch, name):
     module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
 
     def begin(*_arguments, **_options):
-        raise Begun
+        raise ModuleStarted
 
     monkeypatch.setattr(module, "AnsibleModule", begin)
-    with pytest.raises(Begun):
+    with pytest.raises(ModuleStarted):
         module.main()
     assert os.umask(0o022) == 0o022
 
 
 @pytest.mark.parametrize("content", ["text\n", None])
-def test_folders_made_on_the_way_can_be_passed(hardened, tmp_path, content):
+def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp_path, content):
     user, group = pathlib.Path(tmp_path).owner(), pathlib.Path(tmp_path).group()
     path = tmp_path / "srv" / "data" / "cache"
     files.write({"path": str(path), "content": content, "owner": user, "group": group, "mode": "0750"})
@@ -51,15 +51,15 @@ def test_folders_made_on_the_way_can_be_passed(hardened, tmp_path, content):
     assert stat.S_IMODE(path.stat().st_mode) == 0o750
 
 
-def test_a_folder_that_was_there_stays_as_it_is(hardened, tmp_path):
-    there = tmp_path / "there"
-    there.mkdir(mode=0o700)
-    folders.make(str(there / "new"))
-    assert stat.S_IMODE(there.stat().st_mode) == 0o700
+def test_existing_parent_directory_keeps_its_mode(strict_umask, tmp_path):
+    existing = tmp_path / "there"
+    existing.mkdir(mode=0o700)
+    folders.make(str(existing / "new"))
+    assert stat.S_IMODE(existing.stat().st_mode) == 0o700
 
 
-def test_the_folder_of_a_filling_is_closed_whoever_makes_it_first(tmp_path):
-    """A run does before the units have, which make it for themselves alone."""
+def test_cache_warming_state_directory_is_private(tmp_path):
+    """The module can create it before the systemd units do, and must use the same mode."""
     folder = tmp_path / "cistern" / "cache-warm" / "cache"
     cache_warm.own_folder(str(folder))
     modes = [stat.S_IMODE(each.stat().st_mode) for each in (folder, folder.parent, folder.parent.parent)]

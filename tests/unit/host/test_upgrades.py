@@ -1,4 +1,4 @@
-"""What a machine says of upgrades: those that apt offers, and those that a process has not taken up."""
+"""Available package upgrades, and running processes that still use replaced files."""
 
 import glob
 import shutil
@@ -23,35 +23,35 @@ POLICY = """redis-server:
 @pytest.mark.parametrize(
     ("suite", "security"), [("bookworm-security", True), ("jammy-security", True), ("bookworm-updates", False)]
 )
-def test_a_security_update_is_told_from_others(monkeypatch, suite, security):
+def test_distinguishes_security_updates_from_other_updates(monkeypatch, suite, security):
     installed = "5:7.0.15-1~deb12u7"
     monkeypatch.setattr(facts, "_policy", lambda names: POLICY.format(installed=installed, suite=suite))
     monkeypatch.setattr(facts.packages, "installed", lambda names: {"redis-server": {"version": installed}})
     found = {"version": installed, "offered": "5:7.0.15-1~deb12u10", "security": security}
-    nobody = {"version": "", "offered": "", "security": False}
-    assert facts.offered(["redis-server", "unknown"]) == {"redis-server": found, "unknown": nobody}
+    not_installed = {"version": "", "offered": "", "security": False}
+    assert facts.offered(["redis-server", "unknown"]) == {"redis-server": found, "unknown": not_installed}
 
 
 # A process that has loaded a library, and waits.
 LOADS = "import ctypes, sys; ctypes.CDLL(sys.argv[1]); print(flush=True); sys.stdin.read()"
 
 
-@pytest.mark.parametrize("what", ["program", "library"])
-def test_what_an_upgrade_has_replaced_under_a_process_is_found(tmp_path, what):
+@pytest.mark.parametrize("replaced_file", ["program", "library"])
+def test_detects_replaced_binary_or_library_of_a_running_process(tmp_path, replaced_file):
     library = tmp_path / "libz.so.1.2.13"
     [source, *_more] = glob.glob("/lib*/*/libz.so.1") + glob.glob("/lib*/*/libm.so.6")
     shutil.copy(source, library)
     program = tmp_path / "sleep"
     shutil.copy("/bin/sleep", program)
-    command = [program, "60"] if what == "program" else [sys.executable, "-c", LOADS, library]
+    command = [program, "60"] if replaced_file == "program" else [sys.executable, "-c", LOADS, library]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         try:
-            if what == "library":
+            if replaced_file == "library":
                 process.stdout.readline()
             assert systemd._replaced(process.pid) == ""
-            (program if what == "program" else library).unlink()
+            (program if replaced_file == "program" else library).unlink()
             replaced = systemd._replaced(process.pid)
-            assert replaced and (library.name in replaced) == (what == "library")
+            assert replaced and (library.name in replaced) == (replaced_file == "library")
         finally:
             process.kill()
 
@@ -62,13 +62,13 @@ def test_what_an_upgrade_has_replaced_under_a_process_is_found(tmp_path, what):
         ("7f00-7f01 r-xp 00000000 08:01 12  /usr/lib/libssl.so.3 (deleted)", "libssl.so.3"),
         ("7f00-7f01 r-xp 00000000 08:01 12  /usr/lib/libssl.so.3.dpkg-tmp (deleted)", "libssl.so.3"),
         ("7f00-7f01 r-xp 00000000 08:01 12  /usr/lib/postgresql/17/lib/citus.so (deleted)", "citus.so"),
-        # what is no code, or of no file
+        # Not executable, not deleted, or not a regular file.
         ("7f00-7f01 r--p 00000000 08:01 12  /usr/lib/libssl.so.3 (deleted)", None),
         ("7f00-7f01 rw-s 00000000 00:01 12  /dev/zero (deleted)", None),
         ("7f00-7f01 r-xp 00000000 08:01 12  /usr/lib/libssl.so.3", None),
         ("7f00-7f01 r-xp 00000000 00:01 12  /memfd:jit (deleted)", None),
     ],
 )
-def test_a_library_that_is_there_no_more_is_known_by_its_line(line, found):
+def test_finds_deleted_libraries_in_proc_maps(line, found):
     match = systemd.LIBRARY.search(f"{line}\n")
     assert (match and match[1]) == found

@@ -1,4 +1,4 @@
-"""What holds alerts, their cases, their pages and the dashboards together. `make alerts` tests that they fire."""
+"""Consistency of alert rules, their test cases, runbooks and dashboards. `make alerts` tests that the rules fire."""
 
 import json
 import re
@@ -19,9 +19,9 @@ ALERTS, RECORDS = queries.alerts(), queries.records()
 PAGES = {path.stem: path for path in ROOT.glob("docs/alerts/*.md")}
 SUITES = {path.stem: yaml.safe_load(path.read_text(encoding="utf-8")) for path in ROOT.glob("tests/alerts/*.yml")}
 SEVERITIES = {"critical", "warning", "info", "none"}
-ALWAYS = {"Watchdog"}  # fires always, so that somebody notices when it does not arrive
-# Asked for by these names, for queries that others write.
-ASKED_FOR = {"redis_backup_age_seconds", "redis_backup_verified_age_seconds"}
+ALWAYS_FIRING = {"Watchdog"}  # Always fires, so that a broken notification path is noticed.
+# Public recording rules for users' own queries, exempt from the naming convention.
+PUBLIC_RECORDS = {"redis_backup_age_seconds", "redis_backup_verified_age_seconds"}
 
 
 def used_thresholds():
@@ -35,20 +35,20 @@ def recorded_thresholds():
     return {rule["record"].rpartition(":")[2]: float(re.search(r"[\d.]+", rule["expr"])[0]) for rule in rules}
 
 
-def test_nothing_below_is_vacuous():
+def test_finds_alerts_recording_rules_suites_and_dashboards():
     assert len(ALERTS) >= 50 and len(RECORDS) >= 30 and len(SUITES) >= 6 and len(queries.dashboards()) == 4
 
 
-# -- alerts
+# -- Alerts
 
 
-def test_names_are_unique():
+def test_alert_and_recording_rule_names_are_unique():
     names = [rule.get("alert") or rule["record"] for rule in queries.rules()]
     assert sorted(names) == sorted(set(names))
 
 
 @pytest.mark.parametrize("name", ALERTS)
-def test_alert_says_what_it_is(name):
+def test_alert_has_severity_summary_description_and_runbook(name):
     rule = ALERTS[name]
     assert rule["labels"]["severity"] in SEVERITIES
     assert set(rule["annotations"]) == {"summary", "description", "runbook_url"}
@@ -56,7 +56,7 @@ def test_alert_says_what_it_is(name):
 
 
 def cases():
-    """What is expected of an alert at a moment, by all suites."""
+    """Yield the alert_rule_test entries of all promtool suites."""
     for suite in SUITES.values():
         for test in suite["tests"]:
             yield from test.get("alert_rule_test", [])
@@ -65,39 +65,39 @@ def cases():
 @pytest.mark.parametrize("name", ALERTS)
 def test_alert_has_a_case_that_fires_and_one_that_does_not(name):
     fires = {bool(case["exp_alerts"]) for case in cases() if case["alertname"] == name}
-    assert fires == ({True} if name in ALWAYS else {True, False})
+    assert fires == ({True} if name in ALWAYS_FIRING else {True, False})
 
 
-def test_every_case_is_about_an_alert():
+def test_promtool_cases_cover_exactly_the_existing_alerts():
     assert {case["alertname"] for case in cases()} == set(ALERTS)
 
 
-def test_every_file_of_rules_is_tested():
+def test_every_rule_file_has_a_promtool_suite():
     tested = {Path(file).stem for suite in SUITES.values() for file in suite["rule_files"]}
     assert {rule["file"] for rule in queries.rules()} <= tested
 
 
-# -- thresholds
+# -- Thresholds
 
 
-def test_thresholds_are_those_that_are_used():
+def test_recorded_thresholds_match_those_used_by_rules():
     assert set(recorded_thresholds()) == used_thresholds()
 
 
-def test_missing_thresholds_are_noticed_by_their_number():
+def test_missing_thresholds_alert_expects_the_current_count():
     rule = ALERTS["MonitoringThresholdsMissing"]
     number = str(len(recorded_thresholds()))
     assert rule["expr"].endswith(f"< {number}") and number in re.findall(r"\d+", rule["annotations"]["summary"])
 
 
-def test_thresholds_of_the_tests_are_the_defaults_of_the_role():
+def test_promtool_thresholds_match_the_role_defaults():
     assert {name: float(value) for name, value in THRESHOLDS.items()} == recorded_thresholds()
 
 
-# -- what rules look at
+# -- Metrics that the rules use
 
 
-def test_what_rules_take_from_the_inventory_is_written_by_the_role():
+def test_role_records_every_inventory_series_that_rules_use():
     text = (ROOT / "roles/monitoring/templates/etc/prometheus/rules/thresholds.yml.j2").read_text(encoding="utf-8")
     written = set(re.findall(r"'(cistern:\w+)'", text))
     used = {name for rule in queries.rules() for name in re.findall(r"\bcistern:\w+\b(?!:)", rule["expr"])}
@@ -105,34 +105,38 @@ def test_what_rules_take_from_the_inventory_is_written_by_the_role():
 
 
 @pytest.mark.parametrize("metrics", [redis_metrics, citus_metrics], ids=["redis", "citus"])
-def test_what_rules_ask_of_backups_is_what_their_programs_tell(metrics):
+def test_backup_jobs_export_every_metric_that_rules_use(metrics):
     found = [re.findall(rf"\b{metrics.PREFIX}(\w+)", rule["expr"]) for rule in queries.rules()]
     used = {name for names in found for name in names}
     assert used and used <= set(metrics.METRICS)
 
 
-def test_what_rules_ask_of_citus_is_what_its_exporter_is_given_to_ask():
+def test_citus_exporter_queries_provide_every_metric_that_rules_use():
     path = ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml"
-    asked = yaml.safe_load(path.read_text(encoding="utf-8"))
-    given = {f"{name}_{column}" for name, each in asked.items() for metric in each["metrics"] for column in metric}
+    exporter_queries = yaml.safe_load(path.read_text(encoding="utf-8"))
+    exported = {
+        f"{name}_{column}" for name, each in exporter_queries.items() for metric in each["metrics"] for column in metric
+    }
     used = {name for rule in queries.rules() for name in re.findall(r"(?<![\w:])citus_\w+", rule["expr"])}
-    assert used and used <= given
+    assert used and used <= exported
 
 
-# -- recording rules
+# -- Recording rules
 
 
 @pytest.mark.parametrize("name", RECORDS)
-def test_recording_rule_is_named_and_used(name):
-    assert name in ASKED_FOR or re.fullmatch(r"(instance|deployment|replica|family|device):[a-z_]+:[a-z]+(5m)?", name)
+def test_recording_rule_follows_the_naming_convention_and_is_used(name):
+    assert name in PUBLIC_RECORDS or re.fullmatch(
+        r"(instance|deployment|replica|family|device):[a-z_]+:[a-z]+(5m)?", name
+    )
     others = [rule["expr"] for rule in queries.rules() if rule.get("record") != name]
     assert any(name in expr for expr in [*others, *(expr for title, expr in queries.queries() if title != name)])
 
 
-# -- pages
+# -- Runbooks
 
 
-def test_every_alert_has_a_page_and_every_page_an_alert():
+def test_alerts_and_runbooks_correspond_one_to_one():
     assert set(PAGES) == set(ALERTS)
 
 
@@ -144,7 +148,7 @@ def test_runbook_has_severity_delay_and_command(name):
     assert re.search(r"^ {4}\S", text, re.MULTILINE), "no command"
 
 
-def test_list_of_alerts_says_what_the_rules_say():
+def test_alert_table_in_the_docs_matches_the_rules():
     text = (ROOT / "docs/alerts.md").read_text(encoding="utf-8")
     row = re.compile(r"^\| \[(\w+)\]\(alerts/(\w+)\.md\) \| (\w+) \| [^|]+ \| ([^|]+) \| ([^|]+) \|$", re.MULTILINE)
     listed = {found[0]: found[1:] for found in row.findall(text)}
@@ -157,11 +161,11 @@ def test_list_of_alerts_says_what_the_rules_say():
         )
 
 
-# -- dashboards
+# -- Dashboards
 
 
 @pytest.mark.parametrize("name", queries.dashboards())
-def test_dashboard_is_whole(name):
+def test_dashboard_panels_have_titles_queries_and_known_variables(name):
     dashboard = queries.dashboards()[name]
     known = {variable["name"] for variable in dashboard["templating"]["list"]} | {"__rate_interval"}
     panels = [panel for board, panel in queries.panels() if board == name]
@@ -174,7 +178,7 @@ def test_dashboard_is_whole(name):
 
 
 @pytest.mark.parametrize("name", queries.dashboards())
-def test_panels_do_not_overlap(name):
+def test_dashboard_panels_do_not_overlap(name):
     taken = {}
     for panel in queries.dashboards()[name]["panels"]:
         place = panel["gridPos"]
@@ -184,36 +188,39 @@ def test_panels_do_not_overlap(name):
                 assert taken.setdefault((x, y), panel["title"]) == panel["title"]
 
 
-# Fields of Prometheus' annotations and of older variables, which Grafana reads and its model does not have.
-BESIDE_THE_MODEL = {"definition", "titleFormat", "textFormat"}
+# Fields of Prometheus annotations and legacy variables that Grafana reads but its SDK model lacks.
+UNMODELED_FIELDS = {"definition", "titleFormat", "textFormat"}
 
 
-def lost(ours, theirs, at=""):
-    """Yield the paths of what is not there, or is something else, after Grafana's model has read and written it."""
-    if isinstance(ours, dict) and isinstance(theirs, dict):
-        for name, value in ours.items():
-            if name not in BESIDE_THE_MODEL:
-                yield from lost(value, theirs.get(name), f"{at}.{name}")
-    elif isinstance(ours, list) and isinstance(theirs, list) and len(ours) == len(theirs):
-        for number, pair in enumerate(zip(ours, theirs, strict=True)):
-            yield from lost(*pair, f"{at}[{number}]")
-    elif ours != theirs:
+def find_lost_fields(original, round_tripped, at=""):
+    """Yield the paths of the fields that a round trip through Grafana's model dropped or changed."""
+    if isinstance(original, dict) and isinstance(round_tripped, dict):
+        for name, value in original.items():
+            if name not in UNMODELED_FIELDS:
+                yield from find_lost_fields(value, round_tripped.get(name), f"{at}.{name}")
+    elif isinstance(original, list) and isinstance(round_tripped, list) and len(original) == len(round_tripped):
+        for number, pair in enumerate(zip(original, round_tripped, strict=True)):
+            yield from find_lost_fields(*pair, f"{at}[{number}]")
+    elif original != round_tripped:
         yield at
 
 
 @pytest.mark.parametrize("name", queries.dashboards())
-def test_grafanas_model_has_every_field(name):
-    """A misspelt field, which Grafana would pass over in silence, is lost on the way through its own classes."""
+def test_dashboard_uses_only_fields_of_the_grafana_model(name):
+    """Grafana silently ignores a misspelled field, but a round trip through its model drops it."""
     plugins.register_default_plugins()
-    ours = queries.dashboards()[name]
-    theirs = json.loads(JSONEncoder(sort_keys=True).encode(Dashboard.from_json(ours)))
-    assert list(lost(ours, theirs)) == []
-    panel = next(panel for panel in ours["panels"] if panel["type"] != "row")
-    misspelt = {**ours, "panels": [{**panel, "fieldConfigs": {}, "options": {**panel["options"], "colourMode": 1}}]}
-    theirs = json.loads(JSONEncoder(sort_keys=True).encode(Dashboard.from_json(misspelt)))
-    assert list(lost(misspelt, theirs)) == [".panels[0].options.colourMode", ".panels[0].fieldConfigs"]
+    original = queries.dashboards()[name]
+    round_tripped = json.loads(JSONEncoder(sort_keys=True).encode(Dashboard.from_json(original)))
+    assert list(find_lost_fields(original, round_tripped)) == []
+    panel = next(panel for panel in original["panels"] if panel["type"] != "row")
+    misspelt = {**original, "panels": [{**panel, "fieldConfigs": {}, "options": {**panel["options"], "colourMode": 1}}]}
+    round_tripped = json.loads(JSONEncoder(sort_keys=True).encode(Dashboard.from_json(misspelt)))
+    assert list(find_lost_fields(misspelt, round_tripped)) == [
+        ".panels[0].options.colourMode",
+        ".panels[0].fieldConfigs",
+    ]
 
 
-def test_series_of_a_query_are_found():
+def test_extracts_series_selectors_from_a_query():
     expr = 'sum by (deployment) (rate(a_total{job="redis", x=~"b|c(d)"}[5m])) / on () group_left () level:b:max > 0'
     assert queries.selectors(expr) == ['a_total{job="redis", x=~"b|c(d)"}', "level:b:max"]

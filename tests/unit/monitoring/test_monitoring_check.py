@@ -1,4 +1,4 @@
-"""Where exporters ask Redis and Sentinel while a deployment is on its way to TLS: the action itself, in a playbook."""
+"""Exporter targets for Redis and Sentinel during a TLS rollout, from the monitoring_check action in a playbook."""
 
 import json
 import os
@@ -7,8 +7,8 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-# deployment: redis_tls, what its servers have reported of themselves in this run, and how they are reached after it
-ON_THE_WAY = {
+# {deployment: (redis_tls, TLS stage observed in this run, expected URI scheme after the run)}
+ROLLOUTS = {
     "unseen": ("required", None, "rediss"),
     "first": ("required", "off", "redis"),
     "second": ("required", "both", "rediss"),
@@ -20,20 +20,20 @@ ON_THE_WAY = {
 
 def inventory():
     children = {}
-    for number, (name, (declared, found, _scheme)) in enumerate(ON_THE_WAY.items()):
+    for number, (name, (declared, found, _scheme)) in enumerate(ROLLOUTS.items()):
         hosts = {f"{name}{each}": {"ansible_host": f"10.0.{number}.{each}"} for each in (1, 2, 3)}
-        said = {"redis_deployment": name, "redis_tls": declared}
+        variables = {"redis_deployment": name, "redis_tls": declared}
         if found:
             sentinel = {"tls": found in ("linked", "required"), "watches": [name]}
-            said["reported"] = {"instance": {"tls": found}, "sentinel": sentinel}
-        children[name] = {"vars": said, "hosts": hosts}
+            variables["reported"] = {"instance": {"tls": found}, "sentinel": sentinel}
+        children[name] = {"vars": variables, "hosts": hosts}
     common = {"ansible_connection": "local", "redis_mode": "sentinel", "redis_password": "a-password-of-the-test"}
     common["cistern_monitoring"] = True
-    watching = {"hosts": {"watch": {"ansible_host": "10.0.9.1"}}}
-    return {"all": {"vars": common, "children": {"redis": {"children": children}, "monitoring": watching}}}
+    monitoring = {"hosts": {"watch": {"ansible_host": "10.0.9.1"}}}
+    return {"all": {"vars": common, "children": {"redis": {"children": children}, "monitoring": monitoring}}}
 
 
-def test_exporters_ask_where_servers_listen_after_this_run(tmp_path):
+def test_exporter_targets_use_the_tls_stage_reached_by_this_run(tmp_path):
     (tmp_path / "hosts.json").write_text(json.dumps(inventory()), encoding="utf-8")
     tasks = [
         {
@@ -62,7 +62,7 @@ def test_exporters_ask_where_servers_listen_after_this_run(tmp_path):
     }
     for job, port in (("redis", 6379), ("sentinel", 26379)):
         schemes = {name: uri.split(":")[0] for name, uri in found[job].items()}
-        assert schemes == {name: scheme for name, (_declared, _found, scheme) in ON_THE_WAY.items()}, job
+        assert schemes == {name: scheme for name, (_declared, _found, scheme) in ROLLOUTS.items()}, job
         assert {
             int(uri.rpartition(":")[2]) - port - 1000 * uri.startswith("rediss") for uri in found[job].values()
         } == {0}

@@ -1,7 +1,7 @@
-"""What an inventory says of monitoring: what is wrong with it, what each machine runs, and who is asked where.
+"""Validation of the monitoring variables, the exporters of each machine, and the scrape targets.
 
-Each file of cases/monitoring/inventory is one case: `all` are variables of every host, `hosts` what differs from the
-usual four; `errors` are the expected codes and values, in order.
+Each file in cases/monitoring/inventory is one case. `all` has the variables of every host, and `hosts` overrides the
+four hosts in USUAL. `errors` are the expected codes and values, in order.
 """
 
 import subprocess
@@ -43,7 +43,7 @@ def hosts(case):
 
 
 @CASES.each
-def test_check(path):
+def test_monitoring_errors_match_case_file(path):
     case = CASES.read(path)
     errors = monitoring_inventory.check(hosts(case), OPTIONS, THRESHOLDS)
     assert errors == expected(case["errors"])
@@ -51,21 +51,21 @@ def test_check(path):
         assert word not in " ".join(errors)
 
 
-def test_there_are_cases():
+def test_monitoring_case_files_exist():
     assert len(CASES) >= 8
 
 
 @pytest.mark.parametrize(
     ("number", "named"), [(1, ["redis1"]), (2, []), (4, [])], ids=["one host", "both of two", "all of several"]
 )
-def test_an_error_of_all_hosts_names_none(number, named):
+def test_error_that_affects_all_of_several_hosts_has_no_host_list(number, named):
     all_hosts = hosts({"all": {"monitoring_bind": "localhost"}})[:number]
     [error] = monitoring_inventory.check(all_hosts, OPTIONS, THRESHOLDS)
     assert error == Message("VAR_INVALID_ADDRESS", "monitoring_bind", "localhost")
     assert [name for name in USUAL if name in error] == named
 
 
-def test_targets_name_the_inventory_hosts():
+def test_scrape_targets_are_labeled_with_inventory_hostnames():
     found = monitoring_inventory.targets(hosts({}), OPTIONS)
     assert found["redis"] == [
         {
@@ -75,13 +75,13 @@ def test_targets_name_the_inventory_hosts():
         for name, deployment, port in (("redis1", "cache", 6379), ("sessions1", "sessions", 6380))
     ]
     assert [each["labels"]["instance"] for each in found["sentinel"]] == ["redis1"]
-    # one for a machine, without a deployment: what its files say of one would be renamed
+    # One per machine, without a deployment label: Prometheus would rename that label in textfile metrics.
     assert [each["labels"] for each in found["node"]] == [{"instance": name} for name in ("redis1", "db1", "watch1")]
     assert found["postgresql"] == [{"targets": ["10.0.0.2:9187"], "labels": {"instance": "db1", "deployment": "citus"}}]
     assert "redis" not in monitoring_inventory.targets([hosts({})[3]], OPTIONS)
 
 
-def test_one_inventory_host_acts_for_its_machine():
+def test_one_inventory_host_manages_the_exporters_of_its_machine():
     found = monitoring_inventory.runs(hosts({}), OPTIONS, ["sessions1", "watch1"])
     assert {name: each["is_owner"] for name, each in found.items()} == {
         "redis1": False,
@@ -94,44 +94,44 @@ def test_one_inventory_host_acts_for_its_machine():
     assert found["db1"]["postgresql"]["database"] == "chat"
 
 
-def test_who_watches_acts_for_its_machine():
-    """Its variables say who is told; those of another host of the machine do not."""
+def test_only_the_monitoring_host_manages_a_machine_that_runs_prometheus():
+    """Only its variables configure the alert receivers."""
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
-    for playing, acts in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
+    for playing, owner in ((["redis1", "sessions1", "watch1"], "watch1"), (["watch1"], "watch1"), (["redis1"], None)):
         found = monitoring_inventory.runs(both, OPTIONS, playing)
-        assert [name for name, each in found.items() if each["is_owner"]] == ([acts] if acts else [])
+        assert [name for name, each in found.items() if each["is_owner"]] == ([owner] if owner else [])
     assert monitoring_inventory.notes(both, ["redis1"]) == [Message("MONITORING_HOST_SKIPPED", ["redis1", "watch1"])]
     assert monitoring_inventory.notes(both, ["redis1", "watch1"]) == []
 
 
-def test_the_exporter_may_go_to_the_servers_that_it_asks():
+def test_redis_exporter_may_connect_to_its_non_loopback_targets():
     [one, *_others] = hosts({})
     far = one._replace(instance={**REDIS, "uri": "redis://[2001:db8::5]:6379"}, sentinel="redis://198.51.100.13:26379")
     assert monitoring_inventory.runs([far], OPTIONS, [])["redis1"]["redis_hosts"] == ["198.51.100.13", "2001:db8::5"]
     assert monitoring_inventory.runs([one], OPTIONS, [])["redis1"]["redis_hosts"] == []
 
 
-def test_a_second_postgresql_of_a_machine_is_told_of_and_no_target():
+def test_second_postgresql_on_a_machine_gets_a_warning_and_no_target():
     [_redis1, _sessions1, first, _watch1] = hosts({})
     two = [first, first._replace(name="db2", node={**first.node, "port": 5433})]
     assert [each["labels"]["instance"] for each in monitoring_inventory.targets(two, OPTIONS)["postgresql"]] == ["db1"]
     assert monitoring_inventory.notes(two, ["db1", "db2"]) == [Message("MONITORING_POSTGRESQL_NOT_SCRAPED", "db2")]
 
 
-def test_an_address_of_the_sixth_kind_is_in_brackets():
+def test_ipv6_listen_address_is_in_brackets():
     [node] = [host._replace(fallback="2001:db8::1") for host in hosts({})[:1]]
     assert monitoring_inventory.runs([node], OPTIONS, [])["redis1"]["listen"]["node"] == "[2001:db8::1]:9100"
 
 
 @pytest.mark.parametrize(
-    ("listens", "asked"),
+    ("bind", "address"),
     [([], "127.0.0.1"), (["*"], "127.0.0.1"), (["::"], "[::1]"), (["-10.0.0.1", "::1"], "10.0.0.1")],
 )
-def test_where_a_server_is_asked(listens, asked):
-    assert reachable(listens) == asked
+def test_derives_the_scrape_address_from_the_bind_addresses(bind, address):
+    assert reachable(bind) == address
 
 
-def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path):
+def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
     vault = VaultLib([("default", VaultSecret(b"of the vault"))])
     sealed = vault.encrypt("of the mail server").decode().strip().replace("\n", "\n      ")
     template = ROOT / "roles/monitoring/templates/etc/prometheus/alertmanager.yml.j2"
@@ -161,7 +161,7 @@ def test_a_value_that_is_encrypted_by_itself_is_written_as_it_is_meant(tmp_path)
     assert receiver["email_configs"] == [{"auth_password": "of the mail server"}]
 
 
-def test_a_sentinel_has_the_deployment_of_the_redis_beside_it():
+def test_sentinel_target_gets_the_deployment_label_of_the_local_instance():
     alone = hosts({})[0]._replace(instance=None)
     [target] = monitoring_inventory.targets([alone], OPTIONS)["sentinel"]
     assert target["labels"] == {"instance": "redis1", "__param_target": "redis://127.0.0.1:26379"}
@@ -169,13 +169,13 @@ def test_a_sentinel_has_the_deployment_of_the_redis_beside_it():
     assert target["labels"]["deployment"] == "cache"
 
 
-def test_a_host_that_is_not_in_the_run_is_not_told_of():
+def test_no_warning_about_monitoring_hosts_outside_the_run():
     both = [each._replace(machine=("m", 22), fallback="10.0.0.1") for each in hosts({}) if each.name != "db1"]
     assert monitoring_inventory.notes(both, []) == []
     assert monitoring_inventory.notes(hosts({}), ["redis1"]) == []
 
 
-def test_what_the_inventory_leaves_open_is_the_default():
+def test_unset_exporter_ports_use_their_defaults():
     [host] = hosts({"all": {"monitoring_node_port": 9200, "monitoring_redis_port": None}})[:1]
     found = monitoring_inventory.runs([host], OPTIONS, ["redis1"])["redis1"]
     assert found["listen"] == {"node": "10.0.0.1:9200", "redis": "10.0.0.1:9121", "postgresql": "10.0.0.1:9187"}

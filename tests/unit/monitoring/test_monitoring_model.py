@@ -30,7 +30,7 @@ CHECK = {
 }
 
 
-def on(host, results=None, **play):
+def resolve_host(host, results=None, **play):
     hosts = {name: {"inventory_dir": "/srv/prod"} for name in ("a", "b", "app")}
     registers = {name: {"__monitoring_check": CHECK, **(results or {})} for name in hosts}
     return resolve("monitoring", host, hosts, {}, registers, **play)
@@ -40,12 +40,12 @@ def on(host, results=None, **play):
 def contents(tmp_path_factory):
     rule = tmp_path_factory.mktemp("rules") / "mine.yml"
     rule.write_text("groups: []\n")
-    variables = on("a", monitoring_rules=[str(rule)], monitoring_bind="::")
+    variables = resolve_host("a", monitoring_rules=[str(rule)], monitoring_bind="::")
     files = [render_file("monitoring", variables, file) for file in SPECS["units"](variables)["files"]]
     return {file["path"]: file.get("content") for file in files}
 
 
-def test_writes_targets_and_rules(contents):
+def test_writes_prometheus_targets_and_rules(contents):
     assert json.loads(contents["/etc/prometheus/targets/node.json"]) == TARGETS
     assert contents["/etc/prometheus/rules/own/mine.yml"] == "groups: []\n"
     shipped = {f"/etc/prometheus/rules/{path.name}" for path in role_files.ROLES.glob("monitoring/files/rules/*")}
@@ -66,21 +66,27 @@ def test_omits_advisories_that_need_an_open_cluster_bus(contents):
 
 
 def test_check_mode_does_not_need_the_password_file():
-    found = [SPECS["prerequisites"](on("a", ansible_check_mode=mode))["claims"]["needs"] for mode in (False, True)]
+    found = [
+        SPECS["prerequisites"](resolve_host("a", ansible_check_mode=mode))["claims"]["needs"] for mode in (False, True)
+    ]
     assert found == [["password"], []]
 
 
-def test_observes_each_machine_once():
-    assert [bool(SPECS["observation"](on(host))) for host in ("a", "b", "app")] == [True, False, False]
-    assert SPECS["observation"](on("a", {"__monitoring_check": {"skipped": True}})) == {}
+def test_monitoring_is_observed_once_per_machine():
+    assert [bool(SPECS["observation"](resolve_host(host))) for host in ("a", "b", "app")] == [True, False, False]
+    assert SPECS["observation"](resolve_host("a", {"__monitoring_check": {"skipped": True}})) == {}
 
 
 @pytest.mark.parametrize(("target", "hosts"), [("all", ["a"]), ("b", ["b"])])
-def test_removes_through_one_host(target, hosts):
-    assert [host for host in ("a", "b", "app") if SPECS["removals"](on(host, monitoring_remove=target))] == hosts
+def test_monitoring_is_removed_through_one_host_per_machine(target, hosts):
+    assert [
+        host for host in ("a", "b", "app") if SPECS["removals"](resolve_host(host, monitoring_remove=target))
+    ] == hosts
 
 
-def test_counts_and_lists_conflicts():
-    assert SPECS["conflicts"](on("a")) == ""
-    summary, *lines = SPECS["conflicts"](on("a", {"__monitoring_configured": {"refused": ["x"]}})).splitlines()
+def test_monitoring_conflicts_are_counted_and_listed():
+    assert SPECS["conflicts"](resolve_host("a")) == ""
+    summary, *lines = SPECS["conflicts"](
+        resolve_host("a", {"__monitoring_configured": {"refused": ["x"]}})
+    ).splitlines()
     assert summary == Message("INVENTORY_INVALID", 3) and lines == ["- x"] * 3

@@ -11,7 +11,7 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 @pytest.mark.parametrize("target", ["", "redis9", "watch"], ids=["empty", "unknown", "prefix"])
-def test_rejects_target_that_is_not_a_host(tmp_path, target):
+def test_monitoring_remove_rejects_target_that_is_not_a_host(tmp_path, target):
     inventory = tmp_path / "hosts.yml"
     inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1, cistern_monitoring: true}}}\n")
     command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/monitoring_remove.yml", "-i", inventory]
@@ -22,7 +22,7 @@ def test_rejects_target_that_is_not_a_host(tmp_path, target):
 
 
 @pytest.mark.parametrize("playbook", ["monitoring", "monitoring_check", "monitoring_remove"])
-def test_playbooks_require_the_opt_in(tmp_path, playbook):
+def test_monitoring_playbooks_require_the_opt_in(tmp_path, playbook):
     inventory = tmp_path / "hosts.yml"
     inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1}}}\n")
     command = [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}.yml", "-i", inventory]

@@ -1,4 +1,4 @@
-"""Which known holes a machine tells those who watch: its program as a host has it, and what it goes by."""
+"""The job that exports a machine's known Redis vulnerabilities as metrics."""
 
 import json
 import os
@@ -15,54 +15,53 @@ KNOWN = {**advisories.load(), "date": "2026-12-24"}
 IDS = [each["id"] for each in KNOWN["advisories"]]
 
 
-def values(text):
+def parse_metrics(text):
     lines = [line for line in text.splitlines() if not line.startswith("#")]
     return {line.split('"')[1]: line.rpartition(" ")[2] for line in lines}
 
 
 @pytest.fixture
-def former(monkeypatch):
-    """Whether a server runs the program from before an upgrade, without one."""
+def set_old_binary_running(monkeypatch):
+    """Return a function that sets whether a server still runs the binary from before an upgrade."""
     return lambda answer: monkeypatch.setattr(redis_holes, "former_runs", lambda: answer)
 
 
 @pytest.fixture
-def has(monkeypatch, tmp_path):
-    """Let the machine have a package with a changelog that names these."""
+def run_job(monkeypatch, tmp_path):
+    """Return a function that runs the job for a package version and its fixed CVEs, and returns the metrics."""
 
     def package(version, closed):
-        there = {"redis-server": {"version": version, "hold": False}} if version else {}
-        monkeypatch.setattr(redis_holes.packages, "installed", lambda names: there)
+        installed = {"redis-server": {"version": version, "hold": False}} if version else {}
+        monkeypatch.setattr(redis_holes.packages, "installed", lambda names: installed)
         monkeypatch.setattr(redis_holes.changelog, "closed", lambda names: closed)
         source, target = tmp_path / "advisories.json", tmp_path / "holes.prom"
         source.write_text(json.dumps(KNOWN), encoding="utf-8")
         monkeypatch.setattr(sys, "argv", ["redis_holes", str(source), str(target)])
         redis_holes.main()
-        return values(target.read_text(encoding="utf-8"))
+        return parse_metrics(target.read_text(encoding="utf-8"))
 
     return package
 
 
-def test_an_upgrade_closes_a_hole_when_the_server_has_restarted(has, former):
-    former(False)
-    assert has("5:7.0.15-1~deb12u9", IDS[1:]) == {each: str(int(each == IDS[0])) for each in IDS}
-    former(True)
-    assert has("5:7.0.15-1~deb12u10", IDS)[IDS[0]] == "1"
-    former(False)
-    assert set(has("5:7.0.15-1~deb12u10", IDS).values()) == {"0"}
+def test_upgrade_clears_a_vulnerability_only_after_the_server_restarts(run_job, set_old_binary_running):
+    set_old_binary_running(False)
+    assert run_job("5:7.0.15-1~deb12u9", IDS[1:]) == {each: str(int(each == IDS[0])) for each in IDS}
+    set_old_binary_running(True)
+    assert run_job("5:7.0.15-1~deb12u10", IDS)[IDS[0]] == "1"
+    set_old_binary_running(False)
+    assert set(run_job("5:7.0.15-1~deb12u10", IDS).values()) == {"0"}
 
 
-def test_without_a_package_there_is_none(has, former):
-    former(False)
-    assert set(has("", None).values()) == {"0"}
+def test_no_vulnerabilities_without_an_installed_package(run_job, set_old_binary_running):
+    set_old_binary_running(False)
+    assert set(run_job("", None).values()) == {"0"}
 
 
-def test_a_server_that_is_older_than_its_program_is_found(tmp_path):
-    """By a process of that name, whose program is replaced while it runs."""
+def test_detects_server_that_started_before_its_binary_was_replaced(tmp_path):
     (tmp_path / "redis-server").symlink_to("/usr/bin/sleep")
     with subprocess.Popen([tmp_path / "redis-server", "60"]) as server:
         try:
-            time.sleep(0.1)  # times of processes are told in hundredths of a second
+            time.sleep(0.1)  # Process start times have a resolution of 10 ms.
             processes = tmp_path / "proc"
             processes.mkdir()
             (processes / str(server.pid)).symlink_to(f"/proc/{server.pid}")
@@ -75,13 +74,13 @@ def test_a_server_that_is_older_than_its_program_is_found(tmp_path):
             server.kill()
 
 
-def test_the_program_runs_as_a_host_has_it(tmp_path):
+def test_vulnerability_job_runs_with_only_the_files_installed_on_a_host(tmp_path):
     for file in program_files(str(tmp_path / "cistern"), "monitoring"):
         os.makedirs(os.path.dirname(file["path"]), exist_ok=True)
         os.symlink(file["source"], file["path"])
     source, target = tmp_path / "advisories.json", tmp_path / "holes.prom"
     source.write_text(json.dumps(KNOWN), encoding="utf-8")
     command = [sys.executable, "-m", "cistern.monitoring.redis_holes", source, target]
-    # without the collection, which a host does not have
+    # Hosts do not have the collection.
     subprocess.run(command, cwd=tmp_path, env={"PATH": os.environ["PATH"], "PYTHONPATH": str(tmp_path)}, check=True)
-    assert set(values(target.read_text(encoding="utf-8"))) == set(IDS)
+    assert set(parse_metrics(target.read_text(encoding="utf-8"))) == set(IDS)

@@ -1,4 +1,4 @@
-"""Rules of users and of renamed commands: what a server of each series takes, and what it refuses."""
+"""Validation of ACL rules and rename-command for each Redis release series."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
@@ -7,11 +7,11 @@ from messages import Message
 
 SCHEMA = redis_schema.load()
 HASH = "ab" * 32
-NOT_THERE = Message("ACL_PASSWORD_NOT_PRESENT")
-NO_HASH = Message("ACL_PASSWORD_HASH_INVALID")
+PASSWORD_NOT_PRESENT = Message("ACL_PASSWORD_NOT_PRESENT")
+INVALID_HASH = Message("ACL_PASSWORD_HASH_INVALID")
 
 
-def messages(name, value, version, **more):
+def errors_for(name, value, version, **more):
     config = {name: value, **more}
     return [one.message for one in redis.problems(config, SCHEMA, version) if one.key == name]
 
@@ -36,7 +36,7 @@ def messages(name, value, version, **more):
         ("7.0", "+get|x"),
         ("7.0", "+config|get -config|set"),
         ("7.2", "+client|no-touch"),
-        # from the series on that brought it
+        # Each command is accepted from the series that introduced it.
         ("6.0", "+get"),
         ("6.2", "+copy"),
         ("7.0", "+fcall"),
@@ -45,8 +45,8 @@ def messages(name, value, version, **more):
         ("8.0", "+hgetdel +vadd"),
     ],
 )
-def test_rules_that_a_server_takes(version, rules):
-    assert messages("user", f"app {rules}", version) == []
+def test_accepts_valid_acl_rules(version, rules):
+    assert errors_for("user", f"app {rules}", version) == []
 
 
 @pytest.mark.parametrize(
@@ -55,17 +55,17 @@ def test_rules_that_a_server_takes(version, rules):
         ("6.0", "sanitize-payload", Message("ACL_RULE_UNKNOWN", "'sanitize-payload'", "6.0")),
         ("7.0", "+", Message("ACL_RULE_UNKNOWN", "'+'", "7.0")),
         ("7.0", "=x", Message("ACL_RULE_UNKNOWN", "'=x'", "7.0")),
-        # a password is there from the rule that adds it to the one that takes it away
-        ("7.0", ">a <b", NOT_THERE),
-        ("7.0", ">a <a <a", NOT_THERE),
-        ("7.0", ">a nopass <a", NOT_THERE),
-        ("7.0", ">a resetpass <a", NOT_THERE),
-        ("7.0", ">a reset <a", NOT_THERE),
-        ("7.0", f"#{HASH[1:]}", NO_HASH),
-        ("7.0", f"#{HASH.upper()}", NO_HASH),
-        ("7.0", f"!{HASH}", NO_HASH),
-        ("7.0", f"#{HASH} !{HASH} !{HASH}", NO_HASH),
-        # one of all is none more
+        # Only a password that the user currently has can be removed.
+        ("7.0", ">a <b", PASSWORD_NOT_PRESENT),
+        ("7.0", ">a <a <a", PASSWORD_NOT_PRESENT),
+        ("7.0", ">a nopass <a", PASSWORD_NOT_PRESENT),
+        ("7.0", ">a resetpass <a", PASSWORD_NOT_PRESENT),
+        ("7.0", ">a reset <a", PASSWORD_NOT_PRESENT),
+        ("7.0", f"#{HASH[1:]}", INVALID_HASH),
+        ("7.0", f"#{HASH.upper()}", INVALID_HASH),
+        ("7.0", f"!{HASH}", INVALID_HASH),
+        ("7.0", f"#{HASH} !{HASH} !{HASH}", INVALID_HASH),
+        # No pattern may follow the wildcard.
         ("6.0", "~* ~x", Message("ACL_PATTERN_AFTER_WILDCARD", "'~x'", "resetkeys")),
         ("7.0", "allkeys %R~x", Message("ACL_PATTERN_AFTER_WILDCARD", "'%R~x'", "resetkeys")),
         ("6.2", "%R~x", Message("ACL_RULE_UNKNOWN", "'%R~x'", "6.2")),
@@ -96,9 +96,9 @@ def test_rules_that_a_server_takes(version, rules):
         ("7.4", "+vadd", Message("ACL_COMMAND_UNKNOWN", "'vadd'", "7.4")),
     ],
 )
-def test_rules_that_a_server_refuses(version, rules, message):
+def test_rejects_invalid_acl_rules(version, rules, message):
     value = f"app {rules}" if isinstance(rules, str) else [["app", *rules]]
-    [error] = messages("user", value, version)
+    [error] = errors_for("user", value, version)
     assert error == message and "'app'" in error and HASH[1:] not in error.lower()
 
 
@@ -106,18 +106,18 @@ def test_rules_that_a_server_refuses(version, rules, message):
     ("rules", "message"),
     [("+search.find +@search (+search.find)", None), ("+nosuch", Message("ACL_COMMAND_UNKNOWN", "'nosuch'", "7.0"))],
 )
-def test_a_module_brings_commands_and_categories(rules, message):
-    found = messages("user", f"app {rules}", "7.0", loadmodule="/usr/lib/redis/search.so")
+def test_accepts_acl_commands_and_categories_of_a_loaded_module(rules, message):
+    found = errors_for("user", f"app {rules}", "7.0", loadmodule="/usr/lib/redis/search.so")
     assert found == ([message] if message else [])
 
 
-def test_a_selector_begins_without_channels_whatever_a_new_user_has():
-    assert messages("user", "app (&news)", "7.0", **{"acl-pubsub-default": "allchannels"}) == []
+def test_acl_selector_starts_without_channels_regardless_of_pubsub_default():
+    assert errors_for("user", "app (&news)", "7.0", **{"acl-pubsub-default": "allchannels"}) == []
 
 
 @pytest.mark.parametrize("name", ["a b", "a\tb", ""])
-def test_a_name_of_a_user_that_is_none(name):
-    assert messages("user", [["b", "on"], [name, "on"]], "7.0") == [Message("ACL_USER_NAME_INVALID")]
+def test_rejects_empty_user_name_or_name_with_whitespace(name):
+    assert errors_for("user", [["b", "on"], [name, "on"]], "7.0") == [Message("ACL_USER_NAME_INVALID")]
 
 
 @pytest.mark.parametrize(
@@ -131,9 +131,9 @@ def test_a_name_of_a_user_that_is_none(name):
         (["KEYS a b"], "7.0", Message("REDIS_RENAME_MALFORMED")),
         (["COPY ''"], "6.2", None),
         (["copy ''"], "6.0", Message("REDIS_RENAME_UNKNOWN_COMMAND", "copy", "6.0")),
-        # of a built-in module: the server reads the line before it has that
+        # The server parses rename-command before it loads its built-in modules.
         (["vadd ''"], "8.0", Message("REDIS_RENAME_UNKNOWN_COMMAND", "vadd", "8.0")),
     ],
 )
-def test_what_a_command_may_be_called(lines, version, message):
-    assert messages("rename-command", lines, version) == ([message] if message else [])
+def test_validates_rename_command(lines, version, message):
+    assert errors_for("rename-command", lines, version) == ([message] if message else [])

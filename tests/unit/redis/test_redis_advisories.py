@@ -1,4 +1,4 @@
-"""Which known holes a package has, by its version and its own changelog."""
+"""Detection of known vulnerabilities from a package's version and changelog."""
 
 import gzip
 import subprocess
@@ -8,52 +8,52 @@ from ansible_collections.cistern.core.plugins.module_utils.host import changelog
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories, inventory, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 
-TLS, SCRIPTS, OLD, BUS = "CVE-2026-81934", "CVE-2025-49844", "CVE-2025-21605", "CVE-2026-92925"
+TLS_CVE, LUA_CVE, OLD_CVE, BUS_CVE = "CVE-2026-81934", "CVE-2025-49844", "CVE-2025-21605", "CVE-2026-92925"
 ALL = [each["id"] for each in advisories.load()["advisories"]]
-BEFORE = [name for name in ALL if name != TLS]
+ALL_BUT_TLS = [name for name in ALL if name != TLS_CVE]
 BEFORE_8_2 = ["CVE-2025-48367", "CVE-2025-32023"]
 
 
 @pytest.mark.parametrize(
-    ("version", "closed", "has"),
+    ("version", "closed", "unfixed"),
     [
         ("5:7.0.15-1~deb12u10", ALL, []),
-        ("5:7.0.15-1~deb12u9", BEFORE, [TLS]),
-        # a series that is newer than the hole was never without its end
-        ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD, BUS)], [BUS]),
-        ("5:8.0.2-1", [], [name for name in ALL if name != OLD]),
-        # one that is older than the hole never had it
+        ("5:7.0.15-1~deb12u9", ALL_BUT_TLS, [TLS_CVE]),
+        # A series released after the fix was never vulnerable.
+        ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD_CVE, BUS_CVE)], [BUS_CVE]),
+        ("5:8.0.2-1", [], [name for name in ALL if name != OLD_CVE]),
+        # Neither was a series that predates the bug.
         ("5:7.0.15-1~deb12u10", [name for name in ALL if name != "CVE-2026-23479"], []),
-        # as released: the changelog of that vendor names none
+        # Upstream packages are evaluated by version, because their changelog lists no CVEs.
         ("6:8.2.9-1rl1~noble1", None, []),
-        ("6:8.2.1-1rl1~noble1", None, [name for name in ALL if name not in (OLD, BUS, *BEFORE_8_2)]),
-        # what a distribution has done nobody can tell
+        ("6:8.2.1-1rl1~noble1", None, [name for name in ALL if name not in (OLD_CVE, BUS_CVE, *BEFORE_8_2)]),
+        # Without a changelog, a distribution's backports are unknown.
         ("5:7.0.15-1~deb12u1", None, []),
         ("", None, []),
     ],
 )
-def test_holes_of_a_package(version, closed, has):
-    assert [each["id"] for each in advisories.open_in(version, closed)] == has
+def test_lists_unfixed_vulnerabilities_of_a_package(version, closed, unfixed):
+    assert [each["id"] for each in advisories.open_in(version, closed)] == unfixed
 
 
-def test_a_hole_of_the_bus_matters_where_others_reach_it():
-    package = ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD, BUS)])
+def test_cluster_bus_vulnerability_is_reported_only_if_the_bus_is_exposed():
+    package = ("5:8.0.2-3+deb13u3", [name for name in ALL if name not in (OLD_CVE, BUS_CVE)])
     assert advisories.open_in(*package, bus=False) == []
     nodes = [{"host": "a", "guarded": False}, {"host": "b", "guarded": True}]
     cluster = {"mode": "cluster", "tls": "off", "nodes": nodes}
     assert advisories.open_buses({"cache": cluster, "other": {"mode": "standalone"}}) == ["a"]
-    # beside plain text, clients alone speak TLS
+    # With `both`, only clients use TLS; the bus is still plaintext.
     found = {tls: advisories.open_buses({"cache": {**cluster, "tls": tls}}) for tls in ("both", "linked", "required")}
     assert found == {"both": ["a"], "linked": [], "required": []}
     facts = {"packages": {"redis-server": {"version": package[0]}}, "closed": package[1]}
     node = Instance("a", ("a", 22), {}, {}, {}, {}, facts=facts)
     assert not list(advisories.problems(node))
     [(refuse, text, _names)] = advisories.problems(node, ["a"])
-    assert not refuse and BUS in text and "cistern_firewall" in text
+    assert not refuse and BUS_CVE in text and "cistern_firewall" in text
 
 
 def instance(tls, found):
-    facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9", "hold": False}}, "closed": BEFORE}
+    facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9", "hold": False}}, "closed": ALL_BUT_TLS}
     values = {"redis_tls": tls}
     return Instance("a", ("a", 22), values, {}, {}, {}, facts=facts, tls_found=found)
 
@@ -62,46 +62,47 @@ def instance(tls, found):
     ("tls", "found", "refused"),
     [("off", "off", False), ("both", "off", True), ("required", "", True), ("required", "both", False)],
 )
-def test_tls_is_not_introduced_where_it_lets_everybody_in(tls, found, refused):
+def test_refuses_to_enable_tls_on_a_package_with_the_tls_vulnerability(tls, found, refused):
     [(refuse, text, names)] = advisories.problems(instance(tls, found))
-    assert (refuse, names) == (refused, ["a"]) and TLS in text and "--only-upgrade" in text
+    assert (refuse, names) == (refused, ["a"]) and TLS_CVE in text and "--only-upgrade" in text
     assert refused or str(advisories.load()["date"]) in text
 
 
-FRESH = {"packages": {}, "offered": "5:7.0.15-1~deb12u9", "closed": BEFORE}
+NOT_INSTALLED = {"packages": {}, "offered": "5:7.0.15-1~deb12u9", "closed": ALL_BUT_TLS}
 
 
 @pytest.mark.parametrize(
     ("tls", "facts", "refused"),
     [
-        ("required", FRESH, True),
-        ("off", FRESH, False),
-        ("required", {**FRESH, "offered": "5:7.0.15-1~deb12u10", "closed": ALL}, False),
-        # nobody has seen its changelog
-        ("required", {**FRESH, "closed": None}, False),
-        # what comes is of a source or a version that the run writes first
-        ("required", {**FRESH, "differing_files": ["/etc/apt/sources.list.d/cistern-redis.sources"]}, False),
+        ("required", NOT_INSTALLED, True),
+        ("off", NOT_INSTALLED, False),
+        ("required", {**NOT_INSTALLED, "offered": "5:7.0.15-1~deb12u10", "closed": ALL}, False),
+        # The changelog is not available.
+        ("required", {**NOT_INSTALLED, "closed": None}, False),
+        # The run first changes the apt source or pin, so the candidate may change.
+        ("required", {**NOT_INSTALLED, "differing_files": ["/etc/apt/sources.list.d/cistern-redis.sources"]}, False),
     ],
 )
-def test_a_first_run_brings_no_tls_with_a_package_that_would_open_it(tls, facts, refused):
+def test_refuses_first_install_with_tls_if_the_apt_candidate_is_vulnerable(tls, facts, refused):
     fresh = Instance("a", ("a", 22), {"redis_tls": tls}, {}, {}, {}, facts=facts)
     found = list(advisories.problems(fresh))
     assert [(refuse, names) for refuse, _text, names in found] == [(True, ["a"])] * refused
-    assert all(TLS in text and "apt-get update" in text for _refuse, text, _names in found)
+    assert all(TLS_CVE in text and "apt-get update" in text for _refuse, text, _names in found)
     assert advisories.is_unjudged(fresh) == ("differing_files" in facts or facts["closed"] is None)
 
 
-def test_a_package_that_nobody_knows_is_judged_when_it_has_come():
+def test_unknown_package_is_checked_for_vulnerabilities_after_installation():
     facts = {"packages": {}, "offered": "", "closed": None}
     fresh = Instance("a", ("a", 22), {"redis_tls": "required"}, {}, {}, {}, facts=facts)
     assert advisories.is_unjudged(fresh) and not advisories.is_unjudged(fresh._replace(facts=None))
     assert not advisories.is_unjudged(fresh._replace(values={}))
-    came = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9"}}, "closed": BEFORE}
-    assert TLS in advisories.opened_by_tls(came) and advisories.opened_by_tls({**came, "closed": ALL}) == ""
+    installed = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u9"}}, "closed": ALL_BUT_TLS}
+    assert (
+        TLS_CVE in advisories.opened_by_tls(installed) and advisories.opened_by_tls({**installed, "closed": ALL}) == ""
+    )
 
 
-def test_the_changelog_of_a_package_that_is_not_installed_is_read(tmp_path):
-    """Of a package made here, which apt takes from a folder."""
+def test_reads_fixed_cves_from_a_deb_file(tmp_path):
     folder = tmp_path / "redis-server"
     (folder / "DEBIAN").mkdir(parents=True)
     control = "Package: redis-server\nVersion: 1\nArchitecture: all\nMaintainer: a <a@example.com>\nDescription: a\n"
@@ -109,36 +110,36 @@ def test_the_changelog_of_a_package_that_is_not_installed_is_read(tmp_path):
     log = folder / "usr/share/doc/redis-server/changelog.Debian.gz"
     log.parent.mkdir(parents=True)
     with gzip.open(log, "wt", encoding="utf-8") as file:
-        file.write(f"  * {SCRIPTS}: x\n")
+        file.write(f"  * {LUA_CVE}: x\n")
     subprocess.run(["dpkg-deb", "--build", folder, tmp_path / "a.deb"], check=True, capture_output=True)
-    assert changelog.closed_by(tmp_path / "a.deb", "redis-server") == [SCRIPTS]
+    assert changelog.closed_by(tmp_path / "a.deb", "redis-server") == [LUA_CVE]
 
 
-def test_a_changelog_is_read_as_packages_have_it(tmp_path, monkeypatch):
+def test_reads_fixed_cves_from_installed_changelogs(tmp_path, monkeypatch):
     monkeypatch.setattr(changelog, "PATH", f"{tmp_path}/{{}}.gz")
     assert changelog.closed(["redis-server"]) is None
     with gzip.open(tmp_path / "redis-tools.gz", "wt", encoding="utf-8") as file:
-        file.write(f"redis (5:7.0.15-1~deb12u9)\n\n  * {SCRIPTS} / CVE-2025-46817: x\n  * CVE-2019-1, CVE-2022-0543\n")
-    assert changelog.closed(["redis-server", "redis-tools"]) == ["CVE-2025-46817", SCRIPTS]
+        file.write(f"redis (5:7.0.15-1~deb12u9)\n\n  * {LUA_CVE} / CVE-2025-46817: x\n  * CVE-2019-1, CVE-2022-0543\n")
+    assert changelog.closed(["redis-server", "redis-tools"]) == ["CVE-2025-46817", LUA_CVE]
 
 
 @pytest.mark.parametrize(
     ("facts", "found", "errors", "warnings"),
     [
         ({"packages": {"redis-sentinel": {"version": "5:7.0.15-1~deb12u9"}}}, {"tls": False}, 1, 0),
-        # it speaks TLS already
+        # TLS is already enabled.
         ({"packages": {"redis-sentinel": {"version": "5:7.0.15-1~deb12u9"}}}, {"tls": True}, 0, 1),
         ({"packages": {}, "offered": "5:7.0.15-1~deb12u9"}, {}, 1, 0),
         ({"packages": {"redis-sentinel": {"version": "5:7.0.15-1~deb12u10"}}, "closed": ALL}, {"tls": False}, 0, 0),
     ],
 )
-def test_a_machine_with_a_sentinel_alone_is_judged_too(facts, found, errors, warnings):
+def test_checks_sentinel_only_hosts_for_vulnerabilities(facts, found, errors, warnings):
     common = {"redis_password": "long enough for all"}
     deployment = {**common, "redis_deployment": "cache", "redis_mode": "sentinel", "redis_tls": "required"}
     instances = [Instance(name, (name, 22), deployment, {}, {}, {}) for name in "ab"]
-    facts = {"memory_mb": 4096, "closed": BEFORE, **facts}
+    facts = {"memory_mb": 4096, "closed": ALL_BUT_TLS, **facts}
     alone = [Instance(name, (name, 22), common, {}, {}, {}, facts=facts, sentinel=found) for name in "st"]
     checked = inventory.check(instances, schema.options(), schema.load(), alone)
-    told = [[text for text in texts if TLS in text] for texts in checked]
-    assert [len(texts) for texts in told] == [errors, warnings], checked
-    assert all("[s, t]" in text for texts in told for text in texts)
+    reported = [[text for text in texts if TLS_CVE in text] for texts in checked]
+    assert [len(texts) for texts in reported] == [errors, warnings], checked
+    assert all("[s, t]" in text for texts in reported for text in texts)

@@ -1,11 +1,11 @@
-"""What a run decides to do with a Redis Cluster: each file of cases/redis/cluster is one case.
+"""The Redis Cluster planner. Each file in cases/redis/cluster is one case.
 
-A case changes `usual`, six servers on three machines: r1, r2 and r3 are primaries, r4, r5 and r6 their replicas.
-`servers` says what differs, {name: its fields}, or null for one that is not there; one with a `host` is another server
-at that host's endpoint. `want` is what is declared, with nodes and leaving by their names. `steps` and `refused`
-are message codes with their values. `strangers` lists the members that are not in the inventory.
+A case overrides USUAL: six servers on three machines, with the primaries r1, r2 and r3 and their replicas r4, r5 and
+r6. `servers` maps a name to the fields that differ, or to null if the server does not exist. An entry with `host` is a
+different server at that host's endpoint. `want` is the declared cluster, with host names in `nodes` and `leaving`.
+`steps` and `refused` are message codes with their values. `strangers` lists the members that are not in the inventory.
 
-The steps of each case are taken by a simulated cluster, too, until none is left.
+The steps of each case are also applied to a simulated cluster until the plan is empty.
 """
 
 import itertools
@@ -41,12 +41,12 @@ USUAL = {
 
 
 def endpoint_of(host):
-    # a member without an address has the port 0
+    # A member without an address has port 0.
     return f"192.0.2.{host[1:]} 6379" if host else " 0"
 
 
 def member(host, changed):
-    """Return an instance; the replica of r1 is on the machine of r2, unless a case says otherwise, and so on."""
+    """Return a declared node. By default, each replica is on the machine of the next primary (r4 with r2)."""
     number = int(host[1:])
     machine = (number - 1 if number <= 3 else number) % 3
     node = {
@@ -59,8 +59,8 @@ def member(host, changed):
     return {**node, "machine": changed.get("machine", f"m{machine + 1}"), "zone": changed.get("zone", "")}
 
 
-def state(case):
-    """Return (what is wanted, the simulated cluster) of a case."""
+def build_state(case):
+    """Return (desired state, simulated cluster) for a case."""
     described = {**USUAL, **case.get("servers", {})}
     described = {name: {**USUAL.get(name, {}), **each} for name, each in described.items() if each is not None}
     servers = []
@@ -84,14 +84,14 @@ def guarded_plan(want, have, confirm=()):
     return steps
 
 
-def test_there_are_cases():
+def test_cluster_case_files_exist():
     assert len(CASES) >= 40
 
 
 @CASES.each
-def test_plan(path):
+def test_cluster_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, cluster = state(case)
+    want, cluster = build_state(case)
     have = cluster.observe(want)
     hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     if "strangers" in case:
@@ -116,65 +116,64 @@ def test_plan(path):
     assert not steps
 
 
-def test_two_servers_with_one_id():
-    """A machine was cloned, nodes.conf and all."""
-    want, cluster = state({})
+def test_refuses_duplicate_node_ids():
+    """This happens when a machine is cloned together with its nodes.conf."""
+    want, cluster = build_state({})
     have = cluster.observe(want)
     have["nodes"][endpoint_of("r6")] = have["nodes"][endpoint_of("r5")]
     with messages.raises(Refused, "CLUSTER_DUPLICATE_NODE_ID", "r5", "r6", "nodes.conf"):
         plan(want, have)
 
 
-def test_a_node_knows_best_what_it_serves():
-    """One that was down when a slot was taken away still takes the former owner for its owner."""
-    want, cluster = state({})
+def test_slot_ownership_is_taken_from_the_owners_own_view():
+    """A node that was down when a slot was unassigned still reports the previous owner."""
+    want, cluster = build_state({})
     have = cluster.observe(want)
     have["nodes"][endpoint_of("r2")]["knows"]["r2"]["slots"] = ["5462-10922"]
     [step] = plan(want, have)
     assert (step["do"], step["slots"]) == ("assign", ["5461"])
 
 
-def test_nodes_that_were_not_asked():
-    want, cluster = state({"servers": {"r5": {"of": None}}})
+def test_unobserved_cluster_node_is_reported_as_unreachable():
+    want, cluster = build_state({"servers": {"r5": {"of": None}}})
     have = cluster.observe(want)
     del have["nodes"][endpoint_of("r4")]
     with messages.raises(Silent, "CLUSTER_NODE_UNREACHABLE", "r4"):
         plan(want, have)
 
 
-def test_strangers_of_nobody():
-    """A check asks for them before any server runs."""
-    want, _cluster = state({})
+def test_finds_no_unknown_nodes_before_any_server_runs():
+    want, _cluster = build_state({})
     assert strangers(want, {"nodes": {}}) == []
 
 
-def test_shares_are_all_slots():
+def test_weighted_shares_add_up_to_all_slots():
     assert moves.shares({"a": 1, "b": 1, "c": 1}) == {"a": 5462, "b": 5461, "c": 5461}
     assert moves.shares({"a": 3, "b": 1}) == {"a": 12288, "b": 4096}
 
 
-def test_no_slot_moves_that_need_not():
-    """As many as one lacks move there, and none between others; a slot may weigh more than another."""
+def test_rebalancing_moves_the_fewest_slots():
+    """Slots move only to nodes below their share. Slots can have different weights."""
     owned = {"a": [0, 1, 2, 3, 4, 5], "b": [6, 7, 8], "c": []}
     assert moves.balanced(owned, {"a": 3, "b": 3, "c": 3}) == [moves.Move("a", "c", [3, 4, 5])]
     assert moves.balanced(owned, {"b": 5, "c": 4}) == [moves.Move("a", "c", [0, 1, 2, 3]), moves.Move("a", "b", [4, 5])]
-    weighs = {0: 6, 1: 1, 2: 1, 3: 1}
-    assert moves.balanced({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weighs.get) == [
+    weights = {0: 6, 1: 1, 2: 1, 3: 1}
+    assert moves.balanced({"a": [0, 1, 2, 3], "b": []}, {"a": 4.5, "b": 4.5}, weights.get) == [
         moves.Move("a", "b", [1, 2, 3])
     ]
 
 
 @pytest.mark.parametrize("seed", range(40))
-def test_no_other_arrangement_of_replicas_costs_less(seed):
-    """Held against all that there are."""
-    chance = random.Random(seed)
-    nodes = [{"endpoint": str(n), "machine": f"m{chance.randrange(4)}", "zone": ""} for n in range(8)]
+def test_replica_placement_is_optimal(seed):
+    """Compare the result with every possible placement."""
+    rng = random.Random(seed)
+    nodes = [{"endpoint": str(n), "machine": f"m{rng.randrange(4)}", "zone": ""} for n in range(8)]
     primaries = [each["endpoint"] for each in nodes[:4]]
-    present = {str(n): chance.choice(["", *primaries]) for n in range(4, 8)}
+    present = {str(n): rng.choice(["", *primaries]) for n in range(4, 8)}
 
     def cost(follows):
-        beside = len(placement.beside(nodes, follows, "machine"))
-        return beside, sum(present[replica] != primary for replica, primary in follows.items())
+        colocated = len(placement.beside(nodes, follows, "machine"))
+        return colocated, sum(present[replica] != primary for replica, primary in follows.items())
 
     found = placement.replicas(nodes, primaries, 1, present)
     others = [dict(zip(present, each)) for each in itertools.permutations(primaries)]
@@ -188,7 +187,7 @@ GROWING = {"want": {"nodes": [*USUAL, "r7", "r8"]}, "servers": {"r7": {}, "r8": 
 
 def with_data(case, **fields):
     """Return (want, have) of a case in which each node holds 100 MiB."""
-    want, cluster = state(case)
+    want, cluster = build_state(case)
     have = cluster.observe(want)
     for view in have["nodes"].values():
         view.update(memory=100 << 20, keys=int(view["id"] in USUAL), **fields)
@@ -208,7 +207,7 @@ def with_data(case, **fields):
         (GROWING, 100, 1, False),
     ],
 )
-def test_targets_must_have_room_for_their_slots(case, limit, evicted, refused):
+def test_refuses_slot_migration_to_a_node_with_too_little_memory(case, limit, evicted, refused):
     want, have = with_data(case, maxmemory=limit << 20, evicted=evicted)
     if refused:
         with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", limit):
@@ -247,7 +246,7 @@ def test_controller_distinguishes_a_stopped_shard_from_a_reinstalled_one():
 
 
 def test_controller_checks_new_nodes_before_they_start():
-    want, cluster = state({"want": GROWING["want"]})
+    want, cluster = build_state({"want": GROWING["want"]})
     have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
     assert validate(want, have, {}) == []
     errors = validate(want, have, {"r7": {"is_member": False, "keys": 5000}})

@@ -1,7 +1,7 @@
-"""From any state of a simulated cluster the plans, taken one after the other, end in what is declared.
+"""Repeated planning brings a simulated cluster from any random state to the declared state.
 
-Each of the states is that of a cluster which has been through something: hosts that are new, leave, or are replaced,
-servers that were killed, slots left half way, runs that were cut off. With few slots, which are as good as many.
+The states include added, removed and replaced hosts, killed servers, half-migrated slots and interrupted runs. The
+simulation uses few slots, which does not affect the logic.
 """
 
 import collections
@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan im
 from simulated_cluster import Server, SimulatedCluster
 
 STATES, SLOTS = 500, 40
-# Rounds of one run of the module, and runs that an operator starts.
+# Planning rounds per module call, and playbook runs per state.
 ROUNDS, RUNS = 8, 12
 
 
@@ -31,8 +31,8 @@ def member(number, machine, zones):
     return {**node, "endpoint": f"{address} 6379", **where}
 
 
-class State:
-    """A cluster as it may be found, what is wanted of it, and what must hold until that is reached."""
+class Scenario:
+    """A random cluster, its desired state, and the invariants that must hold during convergence."""
 
     def __init__(self, seed):
         self.random = random.Random(seed)
@@ -46,24 +46,30 @@ class State:
         self.undeclared = []
         self.cluster = SimulatedCluster([self.server(each) for each in nodes])
         if self.random.random() < 0.9:
-            self.made()
-            changes = [self.nothing, self.grows, self.shrinks, self.is_taken_out]
-            # what dies for good has to have a replica
-            changes += [self.is_replaced, self.has_a_new_disk] if self.replicas else []
+            self.form_cluster()
+            changes = [self.keep_nodes, self.grow, self.shrink, self.undeclare_node]
+            # A node can be lost permanently only if it has a replica.
+            changes += [self.replace_node, self.wipe_node] if self.replicas else []
             self.random.choice(changes)(spare)
             for _number in range(self.random.choice([0, 1, 2, 4])):
-                accidents = [self.fails_over, self.opens_a_slot, self.is_forgotten, self.loses_slots, self.is_killed]
-                self.random.choice([*accidents, self.is_detached, self.follows_a_replica, self.collides])()
+                faults = [
+                    self.fail_over,
+                    self.open_slot,
+                    self.forget_replica,
+                    self.unassign_slots,
+                    self.kill_random_node,
+                ]
+                self.random.choice([*faults, self.detach_replica, self.chain_replicas, self.collide_epochs])()
         self.cluster.gossip()
-        self.keys = self.present()
+        self.keys = self.visible_keys()
         self.served = set()
-        # {slot that was served once and is not: how many steps were whole then}
+        # {slot that is no longer served: number of completed steps when it became unserved}
         self.unserved = {}
 
     def server(self, member):
         return Server(f"{self.random.randrange(16**8):08x}", member["endpoint"])
 
-    def made(self):
+    def form_cluster(self):
         servers = list(self.cluster.servers.values())
         for each in servers:
             each.knows = {other.id for other in servers} - {each.id}
@@ -71,7 +77,7 @@ class State:
         for number, each in enumerate(primaries):
             each.epoch = number + 1
         for slot in range(SLOTS):
-            # most have a range, some are anywhere
+            # Most slots are in contiguous ranges; a few are scattered.
             anywhere, in_order = self.random.choice(primaries), primaries[slot * len(primaries) // SLOTS]
             owner = anywhere if self.random.random() < 0.1 else in_order
             owner.slots.add(slot)
@@ -81,12 +87,12 @@ class State:
         for number, each in enumerate(others):
             each.of = primaries[number % len(primaries)].id
 
-    # -- what the inventory declares anew
+    # -- Inventory changes
 
-    def nothing(self, spare):
+    def keep_nodes(self, spare):
         pass
 
-    def grows(self, spare):
+    def grow(self, spare):
         self.add(spare[: self.random.randint(1, 3)])
 
     def add(self, members):
@@ -95,7 +101,7 @@ class State:
             server = self.server(each)
             self.cluster.servers[server.id] = server
 
-    def shrinks(self, spare):
+    def shrink(self, spare):
         most = len(self.want["nodes"]) - 3 * (self.replicas + 1)
         if most < 1:
             self.add(spare[:2])
@@ -103,8 +109,8 @@ class State:
         leaving = self.random.sample(self.want["nodes"], self.random.randint(1, most))
         self.want |= {"nodes": [each for each in self.want["nodes"] if each not in leaving], "leaving": leaving}
 
-    def is_taken_out(self, spare):
-        """One is no longer in the inventory, and nobody has emptied it."""
+    def undeclare_node(self, spare):
+        """Remove a node from the inventory without draining it."""
         gone = self.random.choice(self.want["nodes"])
         self.want["nodes"] = [each for each in self.want["nodes"] if each is not gone]
         self.undeclared = [gone["endpoint"]]
@@ -112,14 +118,14 @@ class State:
         if self.replicas and self.random.random() < 0.5:
             self.kill(gone)
 
-    def is_replaced(self, spare):
+    def replace_node(self, spare):
         dead = self.random.choice(self.want["nodes"])
         self.kill(dead)
         self.want["nodes"] = [each for each in self.want["nodes"] if each is not dead]
         self.want["leaving"] = [dead]
         self.add(spare[:1])
 
-    def has_a_new_disk(self, spare):
+    def wipe_node(self, spare):
         member = self.random.choice(self.want["nodes"])
         self.kill(member)
         server = self.server(member)
@@ -130,22 +136,22 @@ class State:
         if self.random.random() < 0.7:
             self.cluster.elapse()
 
-    # -- what happens to it
+    # -- Faults
 
     def primaries(self):
         return [each for each in self.cluster.up() if each.slots and not each.of]
 
-    def fails_over(self):
+    def fail_over(self):
         replicas = [each for each in self.cluster.up() if each.of and self.cluster.servers[each.of].up]
         if replicas:
-            heir = self.random.choice(replicas)
-            former = self.cluster.servers[heir.of]
+            successor = self.random.choice(replicas)
+            former = self.cluster.servers[successor.of]
             if not former.of and not former.marks:
-                self.cluster.promote(heir, former)
+                self.cluster.promote(successor, former)
 
-    def opens_a_slot(self):
-        """A slot is marked somehow, and some of its keys are with whom imports it."""
-        # what a stranger has open is between him and nobody that is asked
+    def open_slot(self):
+        """Mark a slot as migrating or importing, and move some of its keys to the importing node."""
+        # Undeclared nodes are not queried, so their open slots would be invisible.
         ours = [each for each in self.cluster.up() if each.endpoint not in self.undeclared and not each.of]
         owner = self.random.choice([each for each in ours if each.slots] or [None])
         if owner is None:
@@ -166,8 +172,8 @@ class State:
         if marks != "importing":
             owner.marks[slot] = ("migrating", (self.random.choice(others) if marks == "crossed" else target).id)
 
-    def is_forgotten(self):
-        """A replica is unknown to some, as after a run that was cut off."""
+    def forget_replica(self):
+        """Make some nodes forget a replica, as after an interrupted run."""
         replicas = [each for each in self.cluster.up() if each.of]
         if replicas:
             name = self.random.choice(replicas).id
@@ -176,16 +182,16 @@ class State:
                     each.knows.discard(name)
                     each.banned.add(name)
 
-    def loses_slots(self):
-        """Somebody took slots from all; the keys are still there."""
+    def unassign_slots(self):
+        """Unassign some slots on all nodes, and keep their keys."""
         if self.undeclared:
-            # nobody asks one of those what it has
+            # Undeclared nodes are not queried for their keys.
             return
         owner = self.random.choice(self.primaries())
         marked = {slot for each in self.cluster.servers.values() for slot in each.marks}
         owner.slots -= {*self.random.sample(sorted(owner.slots), len(owner.slots) // 2)} - marked
 
-    def is_killed(self):
+    def kill_random_node(self):
         declared = [each["endpoint"] for each in self.want["nodes"]]
         up = [each for each in self.cluster.up() if each.endpoint in declared and not each.marks]
         if up:
@@ -193,26 +199,26 @@ class State:
         if self.random.random() < 0.5:
             self.cluster.elapse()
 
-    def is_detached(self):
+    def detach_replica(self):
         replicas = [each for each in self.cluster.up() if each.of and self.cluster.servers[each.of].up]
         if replicas:
             self.random.choice(replicas).of = ""
 
-    def follows_a_replica(self):
+    def chain_replicas(self):
         replicas = [each for each in self.cluster.up() if each.of]
         if len(replicas) > 1:
             one, other = self.random.sample(replicas, 2)
             if other.of != one.id and self.cluster.servers[one.of].up:
                 one.of = other.id
 
-    def collides(self):
+    def collide_epochs(self):
         for each in self.primaries()[:2]:
             each.epoch = 7
 
-    # -- what must hold
+    # -- Invariants
 
-    def present(self):
-        """Return {key: value that clients see} of all that is there."""
+    def visible_keys(self):
+        """Return {key: the value that clients see} for all keys."""
         found = {}
         for serving in (False, True):
             for each in self.cluster.servers.values():
@@ -221,8 +227,8 @@ class State:
                         found.update(keys)
         return found
 
-    def hold(self, steps_taken):
-        """After each command no slot has two owners, and none that was served is without one for longer than a step."""
+    def assert_invariants(self, steps_taken):
+        """Assert that no slot has two owners, and that no slot stays unserved for more than one step."""
         served, taking = set(), set()
         for each in self.cluster.up():
             if each.slots and not each.of:
@@ -235,7 +241,7 @@ class State:
         assert all(steps_taken - since <= 1 for since in self.unserved.values()), f"nobody serves {self.unserved}"
 
     def run(self, commands=None):
-        """Take what the module would in one run; return whether nothing is left. It is cut off after so many."""
+        """Simulate one module call, interrupted after `commands` commands. Return whether the cluster converged."""
         for _round in range(ROUNDS):
             have = self.cluster.observe(self.want)
             steps = plan(self.want, have)
@@ -244,33 +250,33 @@ class State:
                 return True
             self.unserved.clear()
             for taken in self.cluster.take(steps):
-                self.hold(taken)
+                self.assert_invariants(taken)
                 commands = None if commands is None else commands - 1
                 if commands == 0:
                     self.cluster.gossip()
                     if self.random.random() < 0.5:
                         self.cluster.elapse()
                     return False
-        raise AssertionError("something is left each time")
+        raise AssertionError("the plan is never empty")
 
     def finish(self, commands):
-        """Run until nothing changes any more, as an operator would. The first run is cut off after so many commands."""
+        """Repeat the run until nothing changes. The first run is interrupted after `commands` commands."""
         is_quiet = False
         for _run in range(RUNS):
             try:
-                whole = self.run(commands)
+                converged = self.run(commands)
             except Silent:
-                whole = False
+                converged = False
             except LosesData:
                 raise
             except Refused:
-                # of one whose replica takes over after a while
-                whole = False
+                # A failed primary has not been replaced by its replica yet.
+                converged = False
                 self.cluster.elapse()
             commands = None
-            # the role starts a server that does not run
+            # The role starts stopped servers.
             started = [self.cluster.start(each["endpoint"]) for each in self.want["nodes"]]
-            if not whole or any(started):
+            if not converged or any(started):
                 continue
             leaving = [each["endpoint"] for each in self.want["leaving"]]
             left = [each for each in self.cluster.up() if each.endpoint in leaving]
@@ -281,22 +287,22 @@ class State:
                 each.up = False
             self.cluster.elapse()
             is_quiet = True
-        raise AssertionError("it takes too many runs")
+        raise AssertionError("the cluster did not converge")
 
-    def is_declared(self):
-        """Hold the end against what is declared, by what the servers are and not by what the planner thinks."""
+    def assert_matches_declaration(self):
+        """Compare the final state of the servers with the declaration, independently of the planner."""
         declared = {each["endpoint"]: each for each in self.want["nodes"]}
         servers = {self.cluster.at(endpoint).id: self.cluster.at(endpoint) for endpoint in declared}
-        assert self.present() == self.keys
+        assert self.visible_keys() == self.keys
         assert sorted(slot for each in self.primaries() for slot in each.slots) == list(range(SLOTS))
         for each in self.primaries():
             assert {slot for slot, keys in each.data.items() if keys} <= each.slots
         assert not any(each.marks for each in servers.values())
-        strangers = {each.id for each in self.cluster.servers.values() if each.endpoint in self.undeclared}
+        undeclared_ids = {each.id for each in self.cluster.servers.values() if each.endpoint in self.undeclared}
         for name, each in servers.items():
-            assert each.knows - strangers == {*servers} - {name}
-        if strangers or not self.want["rebalance"]:
-            # the servers arrange themselves around what is not ours to move
+            assert each.knows - undeclared_ids == {*servers} - {name}
+        if undeclared_ids or not self.want["rebalance"]:
+            # Undeclared nodes and disabled rebalancing prevent the planner from enforcing the layout.
             return
         primaries = [each for each in servers.values() if not each.of]
         assert len(primaries) == len(declared) // (self.replicas + 1)
@@ -306,20 +312,20 @@ class State:
         assert min(copies.values(), default=0) >= self.replicas
         follows = {each.endpoint: servers[each.of].endpoint for each in servers.values() if each.of}
         possible = placement.replicas(self.want["nodes"], [each.endpoint for each in primaries], self.replicas, {})
-        for what in ("machine", "zone"):
-            beside = placement.beside(self.want["nodes"], follows, what)
-            assert len(beside) <= len(placement.beside(self.want["nodes"], possible, what))
+        for failure_domain in ("machine", "zone"):
+            colocated = placement.beside(self.want["nodes"], follows, failure_domain)
+            assert len(colocated) <= len(placement.beside(self.want["nodes"], possible, failure_domain))
 
 
 @pytest.mark.parametrize("part", range(10))
-def test_each_state_ends_in_what_is_declared(part):
+def test_random_cluster_states_converge_to_the_declared_state(part):
     for seed in range(part, STATES, 10):
         commands = random.Random(seed).randint(1, 60) if seed % 4 else None
-        state = State(seed)
+        state = Scenario(seed)
         try:
             state.finish(commands)
-            state.is_declared()
+            state.assert_matches_declaration()
             assert not plan(state.want, state.cluster.observe(state.want))
         except Exception as error:
-            error.add_note(f"in the state of the seed {seed}, cut off after {commands} commands")
+            error.add_note(f"seed {seed}, interrupted after {commands} commands")
             raise

@@ -1,4 +1,4 @@
-"""How slots move between servers that do it themselves; these here refuse and show what Redis 8.6.3 does."""
+"""Atomic slot migration (CLUSTER MIGRATION), against fake servers that behave like Redis 8.6.3."""
 
 import types
 
@@ -13,16 +13,16 @@ IDS = {SOURCE: "a" * 40, TARGET: "b" * 40}
 
 
 class Server:
-    """One end: its marks {slot: (state, other end)}, keys of slots that it does not serve, and its latest task."""
+    """A migration source or target: open slots as {slot: (state, peer)}, keys in unowned slots, and the latest task."""
 
-    def __init__(self, has=True, fails=False):
-        self.has, self.fails = has, fails
+    def __init__(self, supports_atomic=True, fails=False):
+        self.supports_atomic, self.fails = supports_atomic, fails
         self.marks, self.keys = {}, {}
         self.task = None
 
     def execute_command(self, *words):
         if words[0] == "COMMAND":
-            return [["cluster|migration", -4] if self.has else None]
+            return [["cluster|migration", -4] if self.supports_atomic else None]
         if words[0] == "ACL":
             return "default"
         name, *more = words[1:]
@@ -42,10 +42,10 @@ class Server:
     def _countkeysinslot(self, slot):
         return self.keys.get(slot, 0) if slot in self.marks else 0
 
-    def _migration(self, what, *bounds):
-        if what == "STATUS":
-            return [self._went_on()] if self.task else []
-        if what == "CANCEL":
+    def _migration(self, subcommand, *bounds):
+        if subcommand == "STATUS":
+            return [self._poll_task()] if self.task else []
+        if subcommand == "CANCEL":
             self.task["state"] = "canceled"
         elif self.marks:
             raise redis_server.RedisError("all slot states must be STABLE to start a slot migration task.")
@@ -56,8 +56,8 @@ class Server:
     def imported(self):
         return redis_slots.expanded(self.task["slots"].split()) if self.task["state"] == "completed" else []
 
-    def _went_on(self):
-        """Return the task; each look at it finds it one state further."""
+    def _poll_task(self):
+        """Return the task, and advance it by one state."""
         found = [text for pair in self.task.items() for text in pair]
         following = {"none": "accumulate-buffer", "accumulate-buffer": "failed" if self.fails else "completed"}
         self.task["state"] = following.get(self.task["state"], self.task["state"])
@@ -74,7 +74,7 @@ class Server:
 
 
 def status(**changed):
-    """Return a task as CLUSTER MIGRATION STATUS says it."""
+    """Return a task as CLUSTER MIGRATION STATUS reports it."""
     usual = {"id": "1", "slots": "0-9", "source": IDS[SOURCE], "operation": "import", "state": "none", "last_error": ""}
     return {**usual, **changed}
 
@@ -89,8 +89,8 @@ def mover(source, target):
 
 
 @pytest.fixture(autouse=True)
-def by_keys(monkeypatch):
-    """Return the slots whose keys were sent one by one, with the commands that all servers have."""
+def moved_key_by_key(monkeypatch):
+    """Return a list that collects the slots migrated key by key, the fallback that all versions support."""
     found = []
 
     def move(self, slots):
@@ -103,41 +103,41 @@ def by_keys(monkeypatch):
     return found
 
 
-def test_the_target_gets_all_at_once_and_keeps_the_mark_of_what_is_left(by_keys):
+def test_migrates_slots_atomically_and_keeps_the_importing_mark_of_remaining_slots(moved_key_by_key):
     target = Server()
     target.marks = {99: ("importing", IDS[SOURCE])}
     mover(Server(), target).move([1, 2, 3, 7])
     assert target.imported() == [1, 2, 3, 7]
     assert target.marks == {99: ("importing", IDS[SOURCE])}
-    assert by_keys == []
+    assert moved_key_by_key == []
 
 
-def test_more_go_at_once_where_they_go_fast():
+def test_batch_size_grows_after_a_fast_migration():
     moves = mover(Server(), Server())
     moves.move(list(range(moves.chunk)))
     assert moves.chunk == 4 * 64
 
 
-def test_slots_that_are_half_way_go_by_their_keys(by_keys):
-    """The target would drop the keys that it has, and shows them only while it waits for the slot."""
+def test_half_migrated_slots_are_moved_key_by_key(moved_key_by_key):
+    """An atomic import would drop the keys that the target already has. It reports them only while importing."""
     target = Server()
     target.keys, target.marks = {2: 10}, {2: ("importing", IDS[SOURCE])}
     mover(Server(), target).move([1, 2, 3])
-    assert by_keys == [2]
+    assert moved_key_by_key == [2]
     assert target.imported() == [1, 3]
     assert target.marks == {}
 
 
 @pytest.mark.parametrize("end", ["source", "target"])
-def test_marks_of_somebody_else_stay(end, by_keys):
+def test_keeps_open_slots_of_other_migrations(end, moved_key_by_key):
     ends = {"source": Server(), "target": Server()}
     ends[end].marks = {5: ("migrating", "d" * 40)}
     mover(**ends).move([1])
-    assert by_keys == [1]
+    assert moved_key_by_key == [1]
     assert ends[end].marks == {5: ("migrating", "d" * 40)}
 
 
-def test_one_that_fails_is_ended_and_the_next_run_knows_of_it():
+def test_failed_migration_is_canceled_and_stays_marked_for_the_next_run():
     target = Server(fails=True)
     target.marks = {3: ("importing", IDS[SOURCE])}
     with messages.raises(redis_server.RedisError, "CLUSTER_MIGRATION_FAILED", "1-3", ["r2", "r1"]):
@@ -146,13 +146,13 @@ def test_one_that_fails_is_ended_and_the_next_run_knows_of_it():
     assert target.marks == {3: ("importing", IDS[SOURCE])}
 
 
-@pytest.mark.parametrize("has", [(True, False), (False, True)])
-def test_both_ends_have_to_know_tasks(has, by_keys):
-    mover(*map(Server, has)).move([1])
-    assert by_keys == [1]
+@pytest.mark.parametrize("supports_atomic", [(True, False), (False, True)])
+def test_falls_back_to_key_migration_unless_both_nodes_support_atomic_migration(supports_atomic, moved_key_by_key):
+    mover(*map(Server, supports_atomic)).move([1])
+    assert moved_key_by_key == [1]
 
 
-def test_what_a_killed_run_began_is_seen_and_followed():
+def test_waits_for_a_migration_started_by_an_interrupted_run():
     server = Server()
     server.task = status(slots="0-9 20", state="accumulate-buffer")
     assert tasks.marks(server) == [{"slot": 20, "state": "importing", "node": IDS[SOURCE]}]
@@ -171,7 +171,7 @@ def test_wait_for_a_stuck_migration_has_a_deadline(monkeypatch):
         tasks.follow(server)
 
 
-def test_what_fails_again_and_again_is_not_waited_for():
+def test_cancels_a_failed_migration_instead_of_waiting_for_retries():
     server = Server()
     server.task = status(state="failed")
     assert tasks.follow(server)
@@ -179,9 +179,10 @@ def test_what_fails_again_and_again_is_not_waited_for():
 
 
 @pytest.mark.parametrize(
-    ("task", "has"), [(status(operation="migrate", state="send-stream"), True), (status(state="send-stream"), False)]
+    ("task", "supports_atomic"),
+    [(status(operation="migrate", state="send-stream"), True), (status(state="send-stream"), False)],
 )
-def test_who_gives_slots_or_knows_no_tasks_gets_none(task, has):
-    server = Server(has)
+def test_finds_no_import_task_on_a_source_node_or_an_older_server(task, supports_atomic):
+    server = Server(supports_atomic)
     server.task = task
     assert tasks.getting(server) is None

@@ -1,4 +1,4 @@
-"""redis.conf as text: what the server would read, what is kept of its own lines, what is hidden."""
+"""Parsing redis.conf, keeping the lines that the server writes, and masking secrets."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import directiv
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import raises
 
-NASTY = [
+SPECIAL_VALUES = [
     "plain",
     "",
     "two words",
@@ -25,8 +25,8 @@ NASTY = [
 ]
 
 
-@pytest.mark.parametrize("word", NASTY)
-def test_what_the_controller_writes_is_what_a_host_reads(word):
+@pytest.mark.parametrize("word", SPECIAL_VALUES)
+def test_rendered_value_is_parsed_back_unchanged_and_masked(word):
     [line] = redis_directives.to_lines({"requirepass": word}, redis_schema.load())
     assert redis_conf.split_arguments(line) == ["requirepass", word]
     assert list(redis_conf.directives(line + "\r\n")) == [("requirepass", [word], line + "\r")]
@@ -50,7 +50,7 @@ def test_what_the_controller_writes_is_what_a_host_reads(word):
         (" \v\fx", ["x"]),
     ],
 )
-def test_a_line_is_split_as_the_server_splits_it(line, words):
+def test_splits_arguments_like_the_server(line, words):
     assert redis_conf.split_arguments(line) == words
 
 
@@ -58,18 +58,18 @@ def test_a_line_is_split_as_the_server_splits_it(line, words):
     "line",
     ['x "open', 'x "open\\"', 'x "closed"then', 'x "closed"t', "x 'open", 'x "open\\', "x 'open\\'", "x 'closed'then"],
 )
-def test_a_line_whose_quote_is_wrong_has_no_arguments(line):
+def test_rejects_line_with_malformed_quotes(line):
     with raises(ValueError, "REDIS_TEXT_AFTER_QUOTE" if "closed" in line else "REDIS_QUOTE_UNCLOSED"):
         redis_conf.split_arguments(line)
     assert list(redis_conf.directives(f"# x\n{line}\n")) == [("x", None, line)]
 
 
-def test_the_last_value_counts_and_names_have_no_case():
+def test_last_value_wins_and_directive_names_are_case_insensitive():
     assert redis_conf.value("# port 1\nport 2\nPort 3\n", "port") == "3"
     assert redis_conf.value("save 1 1\n", "port", "none") == "none"
 
 
-def test_the_servers_own_lines_are_kept():
+def test_keeps_replicaof_and_user_lines_written_by_the_server():
     on_disk = (
         "port 1\nreplicaof 10.0.0.1 6379\nuser default on #abc ~* &* +@all\nuser app on #def ~* +get\nmaxmemory 5\n"
     )
@@ -79,30 +79,30 @@ def test_the_servers_own_lines_are_kept():
     )
 
 
-def test_secrets_are_hidden():
+def test_masks_secrets_in_redis_conf():
     text = 'port 1\nrequirepass "a b"\n# requirepass old\nmasterauth x\nuser app on >secret\ntls-key-file-pass p\n'
     shown = redis_conf.masked(text)
     assert not any(secret in shown for secret in ("a b", "masterauth x", ">secret", "pass p"))
     assert "port 1" in shown and shown.count(secrets.HIDDEN) == 4
 
 
-def test_lines_are_taken_out_by_name():
+def test_removes_directives_by_name():
     assert redis_conf.without("dir /a\nport 1\ndir /b\n", ["dir"]) == "port 1\n"
 
 
-def test_a_line_that_is_not_ended_is_one_too():
+def test_last_line_needs_no_trailing_newline():
     assert redis_conf.lines_of("a\n\nb") == ["a", "", "b"]
     assert redis_conf.lines_of("a\n\n") == ["a", ""] and redis_conf.lines_of("") == []
 
 
-def test_a_directive_without_a_value_says_nothing():
+def test_ignores_directive_without_a_value():
     text = "dir\ndir /a\ndir\nrequirepass\n"
     assert redis_conf.value(text, "dir") == "/a" and redis_conf.value(text, "requirepass") is None
     assert redis_conf.masked(text) == text
 
 
 @pytest.mark.parametrize(
-    ("text", "whom"),
+    ("text", "primary"),
     [
         ("port 1\n", ""),
         ("replicaof 10.0.0.1 6379\n", "10.0.0.1 6379"),
@@ -111,8 +111,8 @@ def test_a_directive_without_a_value_says_nothing():
         ("replicaof NO ONE\n", ""),
     ],
 )
-def test_whom_a_file_makes_the_server_a_replica_of(text, whom):
-    assert redis_conf.replicaof(text) == whom
+def test_parses_the_primary_from_replicaof_and_slaveof(text, primary):
+    assert redis_conf.replicaof(text) == primary
 
 
 @pytest.mark.parametrize(
@@ -123,14 +123,14 @@ def test_whom_a_file_makes_the_server_a_replica_of(text, whom):
         ("", ""),
     ],
 )
-def test_the_line_of_the_primary_is_kept_or_another_one(follow, more):
+def test_keeps_replaces_or_removes_the_replicaof_line(follow, more):
     on_disk = "replicaof 10.0.0.1 6379\nslaveof 10.0.0.2 6379\n"
     assert sorted(redis_conf.with_server_lines("port 2\n", on_disk, follow).splitlines(keepends=True)) == sorted(
         ("port 2\n" + more).splitlines(keepends=True)
     )
 
 
-def test_of_users_those_of_the_server_are_kept():
+def test_keeps_only_user_lines_of_unmanaged_users():
     kept = 'user app on\nuser "broken on\n'
     on_disk = f"user default on\nuser cistern-a on\n{kept}"
     assert redis_conf.with_server_lines("user cistern-a off\n", on_disk, ours=["cistern-a"]) == (
@@ -138,7 +138,7 @@ def test_of_users_those_of_the_server_are_kept():
     )
 
 
-def test_where_the_paths_of_a_configuration_lead(tmp_path):
+def test_resolves_symlinks_in_configured_paths(tmp_path):
     (tmp_path / "data").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "data")
     text = f'dir {tmp_path}/link\ndbfilename dump.rdb\nappenddirname aof\nlogfile {tmp_path}//log\nunixsocket ""\n'

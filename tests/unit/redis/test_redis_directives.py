@@ -1,4 +1,4 @@
-"""The check of redis.conf by case files, and the text that comes out of it."""
+"""Validation of redis.conf directives, and rendering them as lines."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
@@ -11,23 +11,24 @@ from messages import Message, expected, raises
 
 SCHEMA = redis_schema.load()
 CASES = Cases("redis/directives", "versions", "config", "errors")
-OF_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
+CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
 
-def test_there_are_cases():
-    """An empty folder must not pass for a good one."""
+def test_directive_case_files_exist():
     assert len(CASES) > 10
 
 
-@pytest.mark.parametrize(("name", "version"), OF_VERSIONS, ids=[f"{name}-{version}" for name, version in OF_VERSIONS])
-def test_case(name, version):
+@pytest.mark.parametrize(
+    ("name", "version"), CASE_VERSIONS, ids=[f"{name}-{version}" for name, version in CASE_VERSIONS]
+)
+def test_directive_errors_match_case_file(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
     found = sorted(redis.problems(case["config"], SCHEMA, version), key=lambda one: str(one.key))
     assert [with_context(one.key, one.message) for one in found] == expected(case["errors"])
 
 
-# Of each type what a server takes, at its bounds too, and what it does not; of 7.2, or of the version that is named.
+# Valid and invalid values of each type, including the bounds. The version is 7.2 unless a row ends with another.
 ACCEPTED = [
     ("timeout", 0),
     ("timeout", 2147483647),
@@ -115,7 +116,7 @@ REFUSED = [
     ),
     ("cluster-config-file", "", Message("VAR_EMPTY")),
     ("unixsocket", "/" + 107 * "x", Message("VAR_TOO_LONG", [107, 108])),
-    # a server counts bytes
+    # The limit is in bytes.
     ("unixsocket", "/" + 54 * "é", Message("VAR_TOO_LONG", [107, 109])),
     ("unixsocket", "redis.sock", Message("VAR_INVALID_FORMAT", "redis.sock")),
     ("cluster-announce-hostname", "a_b", Message("VAR_INVALID_FORMAT", "a_b")),
@@ -157,37 +158,37 @@ REFUSED = [
 ]
 
 
-def messages(config, version="7.2", **more):
+def errors_for(config, version="7.2", **more):
     return [one.message for one in redis.problems(config, SCHEMA, version, **more)]
 
 
-@pytest.mark.parametrize("said", ACCEPTED, ids=lambda said: f"{said[0]} {said[1]!s:.30}")
-def test_a_value_that_a_server_takes(said):
-    name, value, *version = said
-    assert messages({name: value}, *version, together=False) == []
+@pytest.mark.parametrize("row", ACCEPTED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
+def test_accepts_valid_directive_value(row):
+    name, value, *version = row
+    assert errors_for({name: value}, *version, together=False) == []
 
 
-@pytest.mark.parametrize("said", REFUSED, ids=lambda said: f"{said[0]} {said[1]!s:.30}")
-def test_a_value_that_a_server_refuses(said):
-    name, value, message, *version = said
-    [found] = messages({name: value}, *version, together=False)
+@pytest.mark.parametrize("row", REFUSED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
+def test_rejects_invalid_directive_value(row):
+    name, value, message, *version = row
+    [found] = errors_for({name: value}, *version, together=False)
     assert found == message
 
 
-PAIR = {"tls-cert-file": "/c", "tls-key-file": "/k"}
-TLS = {**PAIR, "tls-ca-cert-file": "/a"}
-NO_AUTHORITY = Message("TLS_DIRECTIVE_MISSING", "tls-ca-cert-file", "tls-ca-cert-dir")
-TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
+KEY_PAIR = {"tls-cert-file": "/c", "tls-key-file": "/k"}
+TLS = {**KEY_PAIR, "tls-ca-cert-file": "/a"}
+CA_MISSING = Message("TLS_DIRECTIVE_MISSING", "tls-ca-cert-file", "tls-ca-cert-dir")
+BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
 
 
 @pytest.mark.parametrize(
     ("config", "found"),
     [
         ({"cluster-enabled": True, "port": 55535}, []),
-        ({"cluster-enabled": True, "port": 55536}, [("port", TOO_HIGH)]),
+        ({"cluster-enabled": True, "port": 55536}, [("port", BUS_PORT_TOO_HIGH)]),
         ({"cluster-enabled": True, "port": 60000, "cluster-port": 7000}, []),
         ({"cluster-enabled": True, "port": 60000, "tls-port": 6390, "tls-cluster": True, **TLS}, []),
-        ({"cluster-enabled": True, "tls-port": 55536, "tls-cluster": True, **TLS}, [("tls-port", TOO_HIGH)]),
+        ({"cluster-enabled": True, "tls-port": 55536, "tls-cluster": True, **TLS}, [("tls-port", BUS_PORT_TOO_HIGH)]),
         ({"cluster-enabled": False, "port": 60000, "replicaof": "redis1 6379"}, []),
         ({"cluster-enabled": True, "bind": "", "unixsocket": "/s"}, [("bind", Message("CLUSTER_BIND_EMPTY"))]),
         ({"port": 0, "unixsocket": "/s"}, []),
@@ -199,14 +200,14 @@ TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
         ({"tls-port": 6379, **TLS}, [("tls-port", Message("TLS_PORT_CONFLICT", 6379))]),
         ({"port": 6390, "tls-port": 6390, **TLS}, [("tls-port", Message("TLS_PORT_CONFLICT", 6390))]),
         ({"tls-port": 6390, **TLS}, []),
-        ({"tls-port": 6390, **PAIR}, [("tls-port", NO_AUTHORITY)]),
-        ({"tls-port": 6390, **PAIR, "tls-ca-cert-dir": "/d"}, []),
-        ({"tls-port": 6390, **PAIR, "tls-auth-clients": "no"}, []),
-        ({"tls-port": 6390, **PAIR, "tls-auth-clients": "optional"}, [("tls-port", NO_AUTHORITY)]),
-        # whoever calls other servers has to know them, whatever it asks of its clients
-        ({"tls-replication": True, **PAIR, "tls-auth-clients": "no"}, [("tls-replication", NO_AUTHORITY)]),
-        ({"tls-cluster": True, **PAIR, "tls-auth-clients": "no"}, [("tls-cluster", NO_AUTHORITY)]),
-        ({"tls-port": 6390, "tls-replication": True, **PAIR}, [("tls-replication", NO_AUTHORITY)]),
+        ({"tls-port": 6390, **KEY_PAIR}, [("tls-port", CA_MISSING)]),
+        ({"tls-port": 6390, **KEY_PAIR, "tls-ca-cert-dir": "/d"}, []),
+        ({"tls-port": 6390, **KEY_PAIR, "tls-auth-clients": "no"}, []),
+        ({"tls-port": 6390, **KEY_PAIR, "tls-auth-clients": "optional"}, [("tls-port", CA_MISSING)]),
+        # Outgoing TLS connections need a CA even if clients are not authenticated.
+        ({"tls-replication": True, **KEY_PAIR, "tls-auth-clients": "no"}, [("tls-replication", CA_MISSING)]),
+        ({"tls-cluster": True, **KEY_PAIR, "tls-auth-clients": "no"}, [("tls-cluster", CA_MISSING)]),
+        ({"tls-port": 6390, "tls-replication": True, **KEY_PAIR}, [("tls-replication", CA_MISSING)]),
         ({"tls-cluster": False, "tls-replication": False}, []),
         ({"io-threads": 82, "maxclients": 182}, []),
         ({"io-threads": 82, "maxclients": 181}, [("maxclients", Message("REDIS_MAXCLIENTS_TOO_LOW", 182, 82))]),
@@ -215,14 +216,14 @@ TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
         ({"aclfile": "/etc/redis/users.acl"}, []),
     ],
 )
-def test_what_goes_together(config, found):
+def test_validates_combinations_of_directives(config, found):
     assert [(one.key, one.message) for one in redis.problems(config, SCHEMA, "8.0.2")] == found
 
 
 @pytest.mark.parametrize(
     ("user", "more", "version", "found"),
     [
-        # before 7.0 a new user may use all channels, unless the file says otherwise
+        # Before 7.0, a new user has access to all channels by default.
         ("app on &news", {}, "6.2", [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")]),
         ("app on &news", {"acl-pubsub-default": "resetchannels"}, "6.2", []),
         ("app on &news", {}, "7.0", []),
@@ -232,48 +233,48 @@ def test_what_goes_together(config, found):
             "7.0",
             [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")],
         ),
-        # what a module brings along is not known here
+        # The commands of a module are unknown to the validator.
         ("app on +search.find", {}, "7.0", [Message("ACL_COMMAND_UNKNOWN", "app", "search.find", "7.0")]),
         ("app on +search.find", {"loadmodule": "/usr/lib/redis/search.so"}, "7.0", []),
         ("app on +search.find", {"include": "/etc/redis/more.conf"}, "7.0", []),
-        # of a version that is not known, the newest of Redis speaks
+        # An unknown version is validated as the newest Redis series.
         ("app on +nosuch", {}, None, [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
         ("app on +nosuch", {}, "5:*", [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
     ],
 )
-def test_a_user_is_judged_by_what_stands_beside_it(user, more, version, found):
-    assert messages({"user": user, **more}, version) == found
+def test_acl_validation_depends_on_other_directives_and_the_version(user, more, version, found):
+    assert errors_for({"user": user, **more}, version) == found
 
 
 @pytest.mark.parametrize(
-    ("config", "version", "vendor", "is_fine"),
+    ("config", "version", "vendor", "is_valid"),
     [
         ({"activedefrag": True}, "7.0", True, True),
         ({"activedefrag": "YES"}, "7.0", False, False),
         ({"activedefrag": False}, "7.0", False, True),
-        # whose package it will be is not known either
+        # Without a version, the origin of the package is unknown too.
         ({"activedefrag": True}, None, False, True),
     ],
 )
-def test_what_only_their_own_package_can(config, version, vendor, is_fine):
-    assert (messages(config, version, vendor=vendor) == []) is is_fine
+def test_activedefrag_requires_the_vendor_package(config, version, vendor, is_valid):
+    assert (errors_for(config, version, vendor=vendor) == []) is is_valid
 
 
 @pytest.mark.parametrize("name", ["threads", "search threads", "search/threads"])
-def test_a_name_that_no_module_can_have(name):
-    [message] = messages({name: 4, "loadmodule": "/usr/lib/redis/search.so"})
+def test_rejects_malformed_module_directive_name(name):
+    [message] = errors_for({name: 4, "loadmodule": "/usr/lib/redis/search.so"})
     assert message == Message("REDIS_DIRECTIVE_UNKNOWN")
 
 
-def test_a_name_that_is_a_number_is_none():
-    assert messages({6379: "x"}) == [Message("REDIS_DIRECTIVE_UNKNOWN")]
+def test_rejects_numeric_directive_name():
+    assert errors_for({6379: "x"}) == [Message("REDIS_DIRECTIVE_UNKNOWN")]
 
 
-def test_a_value_is_told_with_what_is_wrong_with_it():
+def test_directive_error_includes_the_invalid_value():
     assert [(one.key, one.value) for one in redis.problems({"maxmemory": "x"}, SCHEMA, "7.0")] == [("maxmemory", "x")]
 
 
-def test_what_is_no_version_is_not_taken_for_one():
+def test_rejects_invalid_version_string():
     with raises(ValueError, "REDIS_VERSION_INVALID", "newest"):
         redis.entry("maxmemory", SCHEMA, "newest")
 
@@ -307,13 +308,13 @@ def test_what_is_no_version_is_not_taken_for_one():
             ["client-output-buffer-limit normal 0 0 0", "client-output-buffer-limit replica 256mb 64mb 60"],
         ),
         ({"include": ["/b", "/a"], "appendonly": "no"}, ["include /b", "include /a", "appendonly no"]),
-        # a save point before what is included, else Redis 7.0 keeps the last alone
+        # Save points precede the includes; otherwise Redis 7.0 keeps only the last one.
         (
             {"appendonly": "no", "include": "/a", "save": ["900 1", "300 10"]},
             ["save 900 1", "save 300 10", "include /a", "appendonly no"],
         ),
         ({"save": "900 1", "include": None, "appendonly": "no"}, ["appendonly no", "save 900 1"]),
-        # of a module
+        # Module directives.
         (
             {"search.threads": 4, "search.path": ["/a 1", ["/b", "x y"]]},
             ["search.path /a 1", 'search.path /b "x y"', "search.threads 4"],
@@ -322,16 +323,14 @@ def test_what_is_no_version_is_not_taken_for_one():
         ({"oom-score-adj-values": "0 200 800"}, ["oom-score-adj-values 0 200 800"]),
     ],
 )
-def test_lines(config, lines):
-    """The text of redis.conf."""
+def test_renders_directives_as_conf_lines(config, lines):
     assert redis.to_lines(config, SCHEMA) == lines
 
 
 @pytest.mark.parametrize(
     "argument", ["", " ", "a b", '"', "'", "\\", "\\x41", "a\\", '\\"', "tab\t", "\x01", "#x", "é☃", "a\nb", "\udcff"]
 )
-def test_quoting_is_read_back(argument):
-    """What is quoted splits into the same argument, alone and between others."""
+def test_quoted_argument_is_parsed_back_unchanged(argument):
     assert split_arguments(redis.quote(argument)) == [argument]
     assert split_arguments(f"x {redis.quote(argument)} y") == ["x", argument, "y"]
 
@@ -350,14 +349,12 @@ def test_quoting_is_read_back(argument):
         ("3gb", 3221225472),
     ],
 )
-def test_size(size, number):
-    """Sizes as the server counts them."""
+def test_parses_memory_sizes_like_the_server(size, number):
     assert redis.size_in_bytes(size) == number
 
 
 @pytest.mark.parametrize("size", ["", "mb", "1t", "1.5gb", "-1", "1 mb", True, "٣"])
-def test_no_size(size):
-    """Sizes that the server does not know."""
+def test_rejects_invalid_memory_size(size):
     with raises(ValueError, "VAR_INVALID_SIZE", repr(size)):
         redis.size_in_bytes(size)
 
@@ -381,8 +378,7 @@ def test_no_size(size):
         ("databases", "valkey 8.0", False),
     ],
 )
-def test_live(name, version, live):
-    """What CONFIG SET can change."""
+def test_identifies_directives_that_config_set_can_change(name, version, live):
     assert redis.is_live(name, SCHEMA, version) is live
 
 
@@ -396,22 +392,21 @@ def test_live(name, version, live):
         ("slave-priority", "7.0", "100"),
         ("user", "7.0", None),
         ("maxmemory", None, "0"),
-        # of a version that is not known, the newest of Redis counts
+        # An unknown version gets the default of the newest Redis series.
         ("repl-backlog-size", None, "1048576"),
     ],
 )
-def test_default(name, version, value):
-    """What CONFIG GET says when the file is silent."""
+def test_returns_directive_default_for_the_version(name, version, value):
+    """The default is what CONFIG GET returns if redis.conf does not set the directive."""
     assert redis.default(name, SCHEMA, version) == value
 
 
-def test_a_part_is_judged_by_itself():
-    """A layer of the inventory is no whole: what it lacks may stand in another."""
+def test_single_config_layer_is_not_checked_for_missing_directives():
+    """Another layer of the inventory may provide them."""
     assert redis.problems({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 
 
-def test_secrets_are_hidden():
-    """Neither a value nor a sentence shows a secret."""
+def test_directive_errors_contain_no_secrets():
     found = redis.problems(
         {"requirepass": "hunter2\n", "user": "a >hunter2 <x", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
     )
@@ -419,8 +414,7 @@ def test_secrets_are_hidden():
     assert "hunter2" not in str(found)
 
 
-def test_schema_is_sorted_and_known():
-    """Each line has a known shape, in the order of names."""
+def test_directive_schema_is_sorted_and_has_only_known_keys():
     keys = {
         "alias",
         "type",
@@ -446,7 +440,7 @@ def test_schema_is_sorted_and_known():
 
 
 def series_of(line):
-    """Yield the series that a line of the schema names."""
+    """Yield the release series that a schema entry refers to."""
     for key, value in line.items():
         if isinstance(value, dict):
             yield from value
@@ -454,19 +448,19 @@ def series_of(line):
             yield value
 
 
-def test_a_series_that_is_named_is_covered():
-    """Of one that is not, a host whose version is not known would be refused everything."""
+def test_schema_refers_only_to_supported_series():
+    """With an unsupported series, every directive would be rejected on a host whose version is unknown."""
     named = {series for line in SCHEMA.values() for series in series_of(line)}
     commands = {f"{major}.{minor}" for table in (acl.COMMANDS, acl.MODULE_COMMANDS) for major, minor in table}
     assert len(named) > 3 and named | commands <= {*redis_schema.SERIES, "valkey"}
 
 
-def test_what_is_covered_is_told():
-    covered = f"Covered: Redis {', '.join(redis_schema.SERIES)} and Valkey 8.0."
+def test_schema_file_lists_the_supported_series():
+    covered = f"Redis {', '.join(redis_schema.SERIES)} and Valkey 8.0"
     assert covered in redis_schema.DATA.read_text(encoding="utf-8")
 
 
-def test_another_name_of_a_directive_leads_to_one_that_is_no_other_name():
+def test_directive_alias_never_points_to_another_alias():
     aliases = redis_schema.aliases()
     assert aliases["slave-priority"] == "replica-priority" and len(aliases) > 10
     assert all("alias" not in SCHEMA[name] for name in aliases.values())

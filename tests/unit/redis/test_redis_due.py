@@ -1,13 +1,13 @@
-"""Which hosts a run of redis.yml goes on with."""
+"""Selection of the hosts on which redis.yml has changes to apply."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.due import due
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 
-WELL = {"facts": {}, "due": {"instance": False, "sentinel": False}}
-# a and b are replicated and watched by a and w; c shares the machine of b; d is alone
+NO_DRIFT = {"facts": {}, "due": {"instance": False, "sentinel": False}}
+# a and b replicate and are monitored by Sentinels on a and w. c shares the machine of b. d is standalone.
 HOSTS = {"a": ("cache", 1), "b": ("cache", 2), "c": ("sessions", 2), "d": ("queue", 3)}
-WATCHED = {"cache": {"sentinels": [{"host": "a"}, {"host": "w"}]}, "sessions": {"sentinels": []}}
+MONITORED = {"cache": {"sentinels": [{"host": "a"}, {"host": "w"}]}, "sessions": {"sentinels": []}}
 
 
 def instance(name, deployment, number):
@@ -15,44 +15,44 @@ def instance(name, deployment, number):
     return Instance(name=name, machine=(f"192.0.2.{number}", 22), values=values, origins={}, broken={}, baseline={})
 
 
-def found(observed=None):
-    """Return what goes on; `observed` is laid over machines that are as they should be."""
-    instances = [instance(name, *said) for name, said in HOSTS.items()]
-    everyone = dict.fromkeys((*HOSTS, "w"), WELL) | (observed or {})
-    return due(instances, WATCHED, everyone)
+def select_hosts(observed=None):
+    """Return the selected hosts. `observed` overrides the results of hosts that have no drift."""
+    instances = [instance(name, *placement) for name, placement in HOSTS.items()]
+    results = dict.fromkeys((*HOSTS, "w"), NO_DRIFT) | (observed or {})
+    return due(instances, MONITORED, results)
 
 
-def test_where_nothing_differs_nobody_goes_on():
-    assert found() == {"instances": [], "sentinels": [], "reached": ["a", "b", "c", "d", "w"], "clusters": []}
+def test_selects_no_hosts_without_drift():
+    assert select_hosts() == {"instances": [], "sentinels": [], "reached": ["a", "b", "c", "d", "w"], "clusters": []}
 
 
-def other(**due):
-    return {"facts": {}, "due": {**WELL["due"], **due}}
+def with_drift(**due):
+    return {"facts": {}, "due": {**NO_DRIFT["due"], **due}}
 
 
 @pytest.mark.parametrize(
     ("observed", "instances", "sentinels"),
     [
-        # its deployment, the machine of one of it, and those that watch it
-        ({"a": other(instance=True)}, ["a", "b", "c"], ["a", "w"]),
-        ({"d": other(instance=True)}, ["d"], []),
-        ({"w": other(sentinel=True)}, [], ["w"]),
-        # out of reach, or failed: what it lacks is told where it goes on
+        # Its deployment, the instances that share a machine with that, and its Sentinels.
+        ({"a": with_drift(instance=True)}, ["a", "b", "c"], ["a", "w"]),
+        ({"d": with_drift(instance=True)}, ["d"], []),
+        ({"w": with_drift(sentinel=True)}, [], ["w"]),
+        # A failed or unreachable host is selected, so that the role reports its error.
         ({"d": None}, ["d"], []),
         ({"d": {"unreachable": True}}, ["d"], []),
     ],
 )
-def test_who_goes_on(observed, instances, sentinels):
-    told = found(observed)
-    assert (told["instances"], told["sentinels"]) == (instances, sentinels)
+def test_selects_hosts_affected_by_drift(observed, instances, sentinels):
+    selected = select_hosts(observed)
+    assert (selected["instances"], selected["sentinels"]) == (instances, sentinels)
 
 
-def test_a_host_that_told_nothing_was_not_reached():
-    assert found({"d": {"unreachable": True}, "a": None})["reached"] == ["b", "c", "w"]
+def test_host_without_a_result_counts_as_unreachable():
+    assert select_hosts({"d": {"unreachable": True}, "a": None})["reached"] == ["b", "c", "w"]
 
 
-def test_a_run_that_is_limited_goes_on_with_its_own_hosts():
-    """Who is watched by whom does not depend on a group of the inventory: Sentinels may be the instances' own hosts."""
+def test_limited_run_selects_only_its_own_hosts():
+    """Sentinels can run on the instances' hosts, so the selection must not depend on an inventory group."""
     limited = [instance("a", *HOSTS["a"])]
-    told = due(limited, WATCHED, {"a": other(instance=True)})
-    assert told == {"instances": ["a"], "sentinels": ["a"], "reached": ["a"], "clusters": []}
+    selected = due(limited, MONITORED, {"a": with_drift(instance=True)})
+    assert selected == {"instances": ["a"], "sentinels": ["a"], "reached": ["a"], "clusters": []}

@@ -38,7 +38,7 @@ def usual():
         "nodes": nodes,
         "sentinels": [{**node, "port": 26379} for node in nodes],
     }
-    says = {
+    node_state = {
         "answers": True,
         "role": "replica",
         "of": R1,
@@ -59,9 +59,9 @@ def usual():
         "settled": True,
         "why": "the Sentinels say so",
         "nodes": {
-            R1: {**says, "role": "primary", "of": None, "run_id": "a"},
-            R2: {**says, "run_id": "b"},
-            R3: {**says, "run_id": "c"},
+            R1: {**node_state, "role": "primary", "of": None, "run_id": "a"},
+            R2: {**node_state, "run_id": "b"},
+            R3: {**node_state, "run_id": "c"},
         },
         "sentinels": {SHORT[f"s{n}"]: {**sentinel, "knows": {R2: dict(seen), R3: dict(seen)}} for n in (1, 2, 3)},
     }
@@ -69,19 +69,19 @@ def usual():
 
 
 def deep_merge(base, change):
-    """A mapping is laid over a mapping; anything else replaces."""
+    """Merge mappings recursively, and expand the short endpoint names. Other values are replaced."""
     change = SHORT.get(change, change) if isinstance(change, str) else change
     if not isinstance(base, dict) or not isinstance(change, dict):
         return change
     return {**base, **{SHORT.get(key, key): deep_merge(base.get(SHORT.get(key, key)), change[key]) for key in change}}
 
 
-def test_there_are_cases():
+def test_switchover_case_files_exist():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan(path):
+def test_switchover_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -99,7 +99,7 @@ def test_plan(path):
     assert (want, have) == untouched
 
 
-def test_the_sentinels_have_to_know_the_priorities_of_all_that_they_could_choose():
+def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates():
     r4 = "192.0.2.14 6379"
     want, have = usual()
     want["deployment"]["nodes"].append({"host": "redis4", "address": "192.0.2.14", "port": 6379})
@@ -110,14 +110,14 @@ def test_the_sentinels_have_to_know_the_priorities_of_all_that_they_could_choose
     assert waits["priorities"] == {R2: 100, R3: 1000100, r4: 101} and waits["by"] == SHORT["s3"]
 
 
-def test_it_is_told_how_long_writes_were_held():
+def test_resume_step_reports_how_long_writes_were_paused():
     step = {"do": "resume", "endpoint": R1}
     assert not re.search(r"\d", describe(step, {}))
     assert describe(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
     assert describe(step, {}, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
 
 
-# -- the request, before a host is touched
+# -- Request validation
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_it_is_told_how_long_writes_were_held():
         ("cache", "redis9", [["SWITCHOVER_UNKNOWN_TARGET", "redis_failover_to", "redis9", "redis1, redis2, redis3"]]),
     ],
 )
-def test_wrong_request_is_refused(name, to, errors):
+def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, errors):
     deployment = usual()[0]["deployment"]
     deployments = {"cache": deployment, "single": {**deployment, "name": "single", "mode": "standalone"}}
     task = mock.Mock(args={"deployments": deployments, "deployment": name, "to": to}, async_val=0, check_mode=False)
@@ -143,11 +143,11 @@ def test_wrong_request_is_refused(name, to, errors):
     assert module.called == (not errors)
 
 
-# -- a step that fails
+# -- Failing steps
 
 
 class Servers:
-    """Servers that obey, and fail where a test says so: {(endpoint, first words): error}."""
+    """Fake servers that record commands. `fails` is {(endpoint, command prefix): error to raise}."""
 
     def __init__(self, have, fails):
         want, _have = usual()
@@ -206,9 +206,9 @@ GONE = {(R1, "CONFIG SET min-replicas-to-write 1"): ConnectionError("gone")}
         ({}, {}, {}, Message("SWITCHOVER_ABORTED_BY_SENTINEL")),
         ({"nodes": {"r1": {"settings": {"min-replicas-to-write": 0}}}}, {}, GONE, Message("SWITCHOVER_FAILED", "gone")),
     ],
-    ids=["behind", "refused", "given up", "lost connection"],
+    ids=["replica lags", "failover refused", "failover aborted", "lost connection"],
 )
-def test_what_was_changed_is_put_back(monkeypatch, change, now, fails, error):
+def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, change, now, fails, error):
     monkeypatch.setattr(redis_switchover_pause, "CATCH_UP", 0.05 if not now else 1)
     want, have = usual()
     have = deep_merge(have, change)

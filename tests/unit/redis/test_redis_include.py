@@ -1,4 +1,4 @@
-"""What a redis.conf includes counts where the server reads it; what an ACL file makes of the user `default`."""
+"""Expansion of `include` in redis.conf, and validation of the user `default` in an ACL file."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
@@ -20,14 +20,14 @@ def folder(tmp_path):
     return tmp_path
 
 
-def test_what_is_included_counts_where_it_stands(folder):
+def test_included_file_is_expanded_in_place(folder):
     text = redis_include.expanded(f"maxclients 400\nINCLUDE {folder}/a.conf\nport 6380\n")
     assert redis_conf.value(text, "maxclients") == "600" and redis_conf.value(text, "appendonly") == "yes"
     assert redis_conf.value(redis_include.expanded(f"include {folder}/local.conf\nmaxclients 7\n"), "maxclients") == "7"
     assert "include" not in text.lower()
 
 
-def test_a_pattern_stands_for_all_its_files_and_none_is_none(folder):
+def test_include_glob_expands_in_order_and_may_match_nothing(folder):
     (folder / "z").mkdir()
     for number in (2, 1):
         (folder / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
@@ -46,15 +46,15 @@ def test_a_pattern_stands_for_all_its_files_and_none_is_none(folder):
         ("nested.conf", ["REDIS_INCLUDE_UNREADABLE", "gone.conf", "nested.conf"]),
     ],
 )
-def test_what_cannot_be_included(folder, name, error):
+def test_rejects_invalid_include(folder, name, error):
     with raises(redis_include.Unreadable, *error):
         redis_include.expanded(f"include {folder}/{name}\n")
 
 
-def test_a_file_that_the_server_may_not_read_is_told(folder):
-    for above in [folder, *folder.parents][:4]:
-        if str(above) not in ("/", "/tmp"):
-            above.chmod(0o755)
+def test_rejects_include_that_the_server_user_cannot_read(folder):
+    for parent in [folder, *folder.parents][:4]:
+        if str(parent) not in ("/", "/tmp"):
+            parent.chmod(0o755)
     (folder / "local.conf").chmod(0o600)
     with raises(redis_include.Unreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", folder.owner(), "nobody"):
         redis_include.expanded(f"include {folder}/local.conf\n", user="nobody")
@@ -86,12 +86,12 @@ SHA = redis_acl_file.digest("secret")
         (f"user default on #{SHA} ~* &* -@all (+@all ~*)", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
     ],
 )
-def test_a_default_that_is_no_use(line, error):
+def test_rejects_underprivileged_or_passwordless_default_user(line, error):
     with raises(redis_acl_file.Unusable, *error):
         redis_acl_file.judge("/etc/redis/users.acl", redis_acl_file.of_default(line, channels=False), "sentinel")
 
 
-def test_a_default_that_is_well():
+def test_accepts_default_user_with_password_and_required_permissions():
     for line in (
         f"user default on #{SHA} ~* &* +@all",
         f"user default on nopass #{SHA} &__sentinel__:hello +@all -flushall -@geo",
@@ -101,11 +101,11 @@ def test_a_default_that_is_well():
         state = redis_acl_file.of_default(f"user a on >b\n{line}\n", channels=False)
         redis_acl_file.judge("users.acl", state, "sentinel")
         assert state["digests"] == {SHA}
-    # without Sentinel nobody needs a channel
+    # Only Sentinel needs a channel.
     redis_acl_file.judge("users.acl", redis_acl_file.of_default(f"user default on #{SHA} +@all", channels=False))
 
 
-def test_a_shadow_is_asked_as_default_and_reads_every_line():
+def test_acl_file_for_the_temporary_server_keeps_all_lines_and_opens_default():
     text = redis_acl_file.for_shadow("# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n")
     assert text.split("\n") == [
         "# a comment",
@@ -117,18 +117,18 @@ def test_a_shadow_is_asked_as_default_and_reads_every_line():
     ]
 
 
-def test_what_the_server_says_of_a_file_is_told_of_that_file():
-    says = (
+def test_acl_error_from_the_server_names_the_original_file():
+    output = (
         "7:M 27 Nov 2026 22:08:13.343 # Aborting Redis startup because of ACL errors: /proc/self/fd/5:1: Error in "
         "applying operation '+@foo': Unknown command or category name in ACL. WARNING: ACL errors detected, no change\n"
     )
     with raises(redis_acl_file.Unusable, "ACL_FILE_REJECTED", ["users.acl:1: Error in applying", "+@foo"]):
-        redis_acl_file.refuse_complaint(says, "/proc/self/fd/5", "users.acl")
+        redis_acl_file.refuse_complaint(output, "/proc/self/fd/5", "users.acl")
     assert redis_acl_file.refuse_complaint("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
 
 
 @pytest.mark.parametrize(
-    ("line", "wrong"),
+    ("line", "contradicts"),
     [
         ("", False),
         (f"user default on #{SHA} ~* &* +@all", False),
@@ -138,11 +138,11 @@ def test_what_the_server_says_of_a_file_is_told_of_that_file():
         (f"user default off #{SHA} ~* &* +@all", True),
     ],
 )
-def test_a_line_of_default_in_a_redis_conf(line, wrong):
-    assert redis_acl_file.contradicts(f"requirepass secret\n{line}\n", "secret") is wrong
+def test_detects_default_user_line_that_contradicts_requirepass(line, contradicts):
+    assert redis_acl_file.contradicts(f"requirepass secret\n{line}\n", "secret") is contradicts
 
 
-def test_users_move_with_their_server(tmp_path):
+def test_users_are_preserved_when_moving_to_or_from_an_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.write_text(f"user default on #{SHA} +@all\nuser app on #aa +@read\n", encoding="utf-8")
     conf = "port 6379\nuser app on #aa +@read\n"
@@ -150,12 +150,12 @@ def test_users_move_with_their_server(tmp_path):
     with raises(redis_acl_file.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
         redis_acl_file.refuse_lost_users("redis.conf", ["b", "app", "c"], str(path))
     assert redis_acl_file.with_users(conf, "", str(path)) == "port 6379\n"
-    # and back: what the file had is in redis.conf then
+    # In the other direction, the users of the ACL file move to redis.conf.
     kept = redis_conf.with_server_lines("", redis_acl_file.with_users("port 6379\n", str(path), ""))
     assert kept == "user app on #aa +@read\n"
 
 
-def test_a_file_that_everybody_reads_is_told(tmp_path):
+def test_warns_about_world_readable_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.touch()
     path.chmod(0o644)

@@ -1,8 +1,9 @@
-"""What the check says of an inventory: each file of cases/redis/inventory is one case.
+"""Validation of the Redis inventory. Each file in cases/redis/inventory is one case.
 
-`hosts` gives each instance its variables, its `machine` and, when it was observed, `facts`; `common` are variables of
-all of them, `sentinel_hosts` the hosts of the group redis_sentinel, those that are no instance with their variables.
-`errors` and `warnings` are [CODE, value, ...], in order; a last value such as '[a, b]' lists the affected hosts.
+`hosts` gives each instance its variables (`says`), its `machine` and, if it was observed, its `facts`. `common` has the
+variables of all instances. `sentinel_hosts` lists the group redis_sentinel, with variables for hosts that are not
+instances. `errors` and `warnings` are [CODE, value, ...], in order; a last value such as '[a, b]' lists the affected
+hosts.
 """
 
 import re
@@ -49,7 +50,7 @@ def instances(case, hosts="hosts", usual=USUAL):
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 @pytest.mark.parametrize("value", [5, "word", ["word"], {"word": 5}, None, True], ids=repr)
 @pytest.mark.parametrize("name", redis_schema.options())
-def test_no_value_breaks_the_check(name, value, mode):
+def test_inventory_check_handles_any_value_type_without_crashing(name, value, mode):
     values, broken = variables.usable({"redis_mode": mode, name: value}, redis_schema.options())
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
     errors, _warnings = redis_inventory.check(instances(case), redis_schema.options(), redis_schema.load())
@@ -65,12 +66,12 @@ def passwords_in(value, key=""):
     return [str(value)] if key.endswith("password") and len(str(value)) > 5 else []
 
 
-def test_there_are_cases():
+def test_inventory_case_files_exist():
     assert len(CASES) >= 15
 
 
 @CASES.each
-def test_check(path):
+def test_inventory_errors_and_warnings_match_case_file(path):
     case = CASES.read(path)
     found = instances(case)
     known = {instance.name: instance for instance in found}
@@ -89,7 +90,7 @@ BACKUPS = [path for path in CASES.paths if path.stem.startswith("backup_")]
 
 
 def secrets_of(declared):
-    """Return what nobody may read of a redis_backup; all of one that is no mapping."""
+    """Return the secrets in a redis_backup value. A value that is not a mapping is secret as a whole."""
     if not isinstance(declared, dict):
         return {str(declared)}
     environment = declared.get("environment") or {}
@@ -100,7 +101,7 @@ def secrets_of(declared):
 
 
 @pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
-def test_no_sentence_about_a_backup_has_a_secret(path):
+def test_backup_messages_contain_no_secrets(path):
     found = instances(CASES.read(path))
     errors, warnings = redis_inventory.check(found, redis_schema.options(), redis_schema.load())
     secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
@@ -108,7 +109,7 @@ def test_no_sentence_about_a_backup_has_a_secret(path):
     assert "geheim" not in "".join([*errors, *warnings])
 
 
-def test_what_is_secret_in_a_backup_is_known():
+def test_secrets_of_finds_every_backup_secret():
     declared = instances(CASES.read("backup_of_a_deployment_that_is_well"))[0].values["redis_backup"]
     assert secrets_of(declared) == {"geheim", "geheim-geheim-geheim", "geheim-id", "geheim-2"}
     assert secrets_of("s3:https://a:b@c") == {"s3:https://a:b@c"}
@@ -131,11 +132,11 @@ def test_what_is_secret_in_a_backup_is_known():
         ("", ""),
     ],
 )
-def test_a_repository_is_shown_without_what_lets_somebody_in(repository, shown):
+def test_repository_url_is_shown_without_credentials(repository, shown):
     assert redis_backup.shown(repository) == shown
 
 
-def test_one_instance_acts_for_its_machine():
+def test_one_instance_per_machine_manages_machine_wide_settings():
     case = {
         "hosts": {
             "a": {"machine": "m"},
@@ -148,7 +149,7 @@ def test_one_instance_acts_for_its_machine():
     assert {name: entry["is_first"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["unnamed"] for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
     assert {name: entry["tcp_backlog"] for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
-    # with --limit b, it acts, and the neighbour still counts
+    # With --limit b, b manages the machine, and the other instance on it still counts.
     declared = redis_inventory.machines(instances(case), ["b"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
     assert declared["b"]["unnamed"] is True
@@ -161,18 +162,18 @@ def deployments(case):
 
 
 SENTINEL = {"redis_mode": "sentinel"}
-THREE = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate(("a", "b", "c"), start=1)}
+THREE_HOSTS = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate(("a", "b", "c"), start=1)}
 
 
-def test_a_deployment_has_its_sentinels_on_its_own_machines():
-    declared = deployments({"common": SENTINEL, "hosts": THREE})
+def test_sentinels_default_to_the_machines_of_the_deployment():
+    declared = deployments({"common": SENTINEL, "hosts": THREE_HOSTS})
     assert declared["cache"]["quorum"] == 2 and declared["cache"]["initial"] == "10.0.0.1 6379"
     assert [each["endpoint"] for each in declared["cache"]["sentinels"]] == [f"10.0.0.{n} 26379" for n in (1, 2, 3)]
 
 
-def test_one_sentinel_of_a_machine_watches_all_deployments_there():
+def test_one_sentinel_per_machine_monitors_all_its_deployments():
     other = {"redis_deployment": "sessions", "redis_instance": "sessions", "redis_port": 6380}
-    hosts = {**THREE, **{f"{name}2": {**host, "says": other} for name, host in THREE.items()}}
+    hosts = {**THREE_HOSTS, **{f"{name}2": {**host, "says": other} for name, host in THREE_HOSTS.items()}}
     declared = deployments({"common": SENTINEL, "hosts": hosts})
     assert redis_deployments.sentinels(declared) == {
         name: {"address": f"10.0.0.{n}", "port": 26379, "deployments": ["cache", "sessions"]}
@@ -180,50 +181,50 @@ def test_one_sentinel_of_a_machine_watches_all_deployments_there():
     }
 
 
-def test_hosts_of_the_group_watch_what_is_on_them_or_all():
-    hosts = {**THREE, "d": {"machine": "10.0.0.4", "says": {"redis_deployment": "other"}}}
+def test_sentinel_host_monitors_its_local_deployments_or_all_if_it_has_none():
+    hosts = {**THREE_HOSTS, "d": {"machine": "10.0.0.4", "says": {"redis_deployment": "other"}}}
     sentinel_hosts = {"a": None, "arbiter": {"machine": "10.0.0.9"}}
     declared = deployments({"common": SENTINEL, "hosts": hosts, "sentinel_hosts": sentinel_hosts})
     assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "arbiter"]
     assert [each["host"] for each in declared["other"]["sentinels"]] == ["arbiter"]
 
 
-def split(name, **more):
+def split_removed(name, **more):
     common = {**more, "redis_mode": "sentinel", "redis_deployment": "cache", "redis_password": "long enough for all"}
     alone = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "other"}}
-    found = instances({"common": common, "hosts": {**THREE, "d": alone}})
+    found = instances({"common": common, "hosts": {**THREE_HOSTS, "d": alone}})
     return redis_deployments.split_removed(found, [], [name] if name else [], redis_schema.options())
 
 
-def test_a_host_leaves_and_the_rest_of_its_deployment_stays():
-    stays, leaves = split("a")
-    assert [each.name for each in stays["instances"]] == ["b", "c", "d"]
-    assert stays["deployments"]["cache"]["initial_primary"] == "b"
-    assert {host: each["deployment"] for host, each in leaves["instances"].items()} == {"a": "cache"}
-    assert leaves["sentinels"] == ["a"]
+def test_removing_a_host_keeps_the_rest_of_its_deployment():
+    remaining, removed = split_removed("a")
+    assert [each.name for each in remaining["instances"]] == ["b", "c", "d"]
+    assert remaining["deployments"]["cache"]["initial_primary"] == "b"
+    assert {host: each["deployment"] for host, each in removed["instances"].items()} == {"a": "cache"}
+    assert removed["sentinels"] == ["a"]
 
 
-@pytest.mark.parametrize(("initial", "then"), [("a", "b"), ("c", "c")])
-def test_the_initial_primary_is_another_only_where_it_leaves(initial, then):
-    stays, _leaves = split("a", redis_initial_primary=initial)
-    assert stays["deployments"]["cache"]["initial_primary"] == then
+@pytest.mark.parametrize(("initial", "new_initial"), [("a", "b"), ("c", "c")])
+def test_initial_primary_changes_only_if_it_is_removed(initial, new_initial):
+    remaining, _removed = split_removed("a", redis_initial_primary=initial)
+    assert remaining["deployments"]["cache"]["initial_primary"] == new_initial
 
 
-def test_a_deployment_leaves_as_a_whole():
-    stays, leaves = split("cache")
-    assert list(stays["deployments"]) == ["other"]
-    assert set(leaves["instances"]) == {"a", "b", "c"} == set(leaves["sentinels"])
+def test_removing_a_deployment_removes_all_its_instances_and_sentinels():
+    remaining, removed = split_removed("cache")
+    assert list(remaining["deployments"]) == ["other"]
+    assert set(removed["instances"]) == {"a", "b", "c"} == set(removed["sentinels"])
 
 
-def test_where_nothing_is_named_nothing_leaves():
-    stays, leaves = split(None)
-    assert [each.name for each in stays["instances"]] == ["a", "b", "c", "d"]
-    assert stays["deployments"]["cache"]["initial_primary"] == "a"
-    assert leaves == {"instances": {}, "sentinels": []}
+def test_removes_nothing_without_a_target():
+    remaining, removed = split_removed(None)
+    assert [each.name for each in remaining["instances"]] == ["a", "b", "c", "d"]
+    assert remaining["deployments"]["cache"]["initial_primary"] == "a"
+    assert removed == {"instances": {}, "sentinels": []}
 
 
-def replacing(names=(), **replaces):
-    """Return what stays and what leaves of a cluster a to f, and g and h beside it, of which some replace others."""
+def split_replaced(names=(), **replaces):
+    """Return (remaining, removed) for the cluster a to g and a separate host h. `replaces` sets redis_replace."""
     hosts = {name: {"machine": f"10.0.0.{number}"} for number, name in enumerate("abcdefgh", 1)}
     for name, gone in replaces.items():
         hosts[name]["says"] = {"redis_replace": gone}
@@ -232,91 +233,91 @@ def replacing(names=(), **replaces):
     return redis_deployments.split_removed(found, [], names, redis_schema.options())
 
 
-def test_a_host_that_is_replaced_leaves_its_cluster_and_is_stopped_by_nobody():
-    stays, leaves = replacing(["h"], g="a")
-    assert [node["host"] for node in stays["deployments"]["cache"]["nodes"]] == list("bcdefg")
-    assert [node["host"] for node in stays["deployments"]["cache"]["leaving"]] == ["a"]
-    assert list(leaves["instances"]) == ["h"]
+def test_replaced_host_leaves_the_cluster_without_being_stopped():
+    remaining, removed = split_replaced(["h"], g="a")
+    assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("bcdefg")
+    assert [node["host"] for node in remaining["deployments"]["cache"]["leaving"]] == ["a"]
+    assert list(removed["instances"]) == ["h"]
 
 
 @pytest.mark.parametrize("replaces", [{"g": "g"}, {"f": "g", "g": "f"}, {"h": "a"}, {"g": "nobody"}])
-def test_who_replaces_nobody_of_its_cluster_lets_all_stay(replaces):
-    stays, _leaves = replacing(**replaces)
-    assert [node["host"] for node in stays["deployments"]["cache"]["nodes"]] == list("abcdefg")
+def test_invalid_redis_replace_removes_no_node(replaces):
+    remaining, _removed = split_replaced(**replaces)
+    assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("abcdefg")
 
 
-def split_of_two(name, sentinel_hosts):
-    """A deployment on a, b and c, another on a and d, watched by hosts of the group redis_sentinel."""
+def split_two_deployments(name, sentinel_hosts):
+    """Remove `name` from two deployments, on a, b and c and on a2 and d, monitored by the group redis_sentinel."""
     common = {"redis_mode": "sentinel", "redis_password": "long.enough.for.all"}
     other = {"redis_deployment": "other", "redis_instance": "other", "redis_port": 6380}
-    hosts = {**THREE, "a2": {"machine": "10.0.0.1", "says": other}, "d": {"machine": "10.0.0.4", "says": other}}
+    hosts = {**THREE_HOSTS, "a2": {"machine": "10.0.0.1", "says": other}, "d": {"machine": "10.0.0.4", "says": other}}
     case = {"common": common, "hosts": hosts, "sentinel_hosts": sentinel_hosts}
     found = instances(case)
     known = {each.name: each for each in found}
-    watchers = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.split_removed(found, watchers, [name] if name else [], redis_schema.options())
+    sentinels = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
+    return redis_deployments.split_removed(found, sentinels, [name] if name else [], redis_schema.options())
 
 
-def test_a_watcher_that_leaves_watches_nothing_any_more():
-    watchers = {"a": None, "b": None, "w": {"machine": "10.0.0.9"}}
-    stays, leaves = split_of_two("b", watchers)
-    assert [each.name for each in stays["sentinel_hosts"]] == ["a", "w"] and leaves["sentinels"] == ["b"]
-    assert [each["host"] for each in stays["deployments"]["cache"]["sentinels"]] == ["a", "w"]
-    assert leaves["instances"]["b"]["endpoint"] == "10.0.0.2 6379"
-    stays, leaves = split_of_two("w", watchers)
-    assert leaves == {"instances": {}, "sentinels": ["w"]} and len(stays["instances"]) == 5
+def test_removed_sentinel_host_monitors_no_deployment():
+    sentinels = {"a": None, "b": None, "w": {"machine": "10.0.0.9"}}
+    remaining, removed = split_two_deployments("b", sentinels)
+    assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"] and removed["sentinels"] == ["b"]
+    assert [each["host"] for each in remaining["deployments"]["cache"]["sentinels"]] == ["a", "w"]
+    assert removed["instances"]["b"]["endpoint"] == "10.0.0.2 6379"
+    remaining, removed = split_two_deployments("w", sentinels)
+    assert removed == {"instances": {}, "sentinels": ["w"]} and len(remaining["instances"]) == 5
 
 
-def test_hosts_of_a_deployment_that_leaves_watch_others_all_the_same():
-    of_one = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
-    stays, leaves = split_of_two("cache", {"a": None, "w": of_one})
-    assert [each.name for each in stays["sentinel_hosts"]] == ["a", "w"]
-    assert [each["host"] for each in stays["deployments"]["other"]["sentinels"]] == ["a"]
-    assert leaves["sentinels"] == ["w"] and set(leaves["instances"]) == {"a", "b", "c"}
+def test_hosts_of_a_removed_deployment_keep_monitoring_other_deployments():
+    cache_only = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
+    remaining, removed = split_two_deployments("cache", {"a": None, "w": cache_only})
+    assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"]
+    assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a"]
+    assert removed["sentinels"] == ["w"] and set(removed["instances"]) == {"a", "b", "c"}
 
 
-def test_a_sentinel_stays_on_a_machine_where_another_deployment_needs_it():
-    stays, leaves = split_of_two("a", {})
-    assert [each["host"] for each in stays["deployments"]["other"]["sentinels"]] == ["a2", "d"]
-    assert leaves["sentinels"] == [] and list(leaves["instances"]) == ["a"]
+def test_keeps_sentinel_that_another_deployment_on_the_machine_needs():
+    remaining, removed = split_two_deployments("a", {})
+    assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a2", "d"]
+    assert removed["sentinels"] == [] and list(removed["instances"]) == ["a"]
 
 
-def test_one_host_of_each_machine_has_its_sentinel():
+def test_assigns_the_sentinel_of_a_machine_to_one_inventory_host():
     alone = {"redis_deployment": "alone", "redis_instance": "alone", "redis_mode": "standalone"}
     second = {"machine": "10.0.0.1", "says": {"redis_instance": "second", "redis_port": 6380}}
     declared = deployments(
-        {"common": SENTINEL, "hosts": {"x": {"machine": "10.0.0.1", "says": alone}, **THREE, "a2": second}}
+        {"common": SENTINEL, "hosts": {"x": {"machine": "10.0.0.1", "says": alone}, **THREE_HOSTS, "a2": second}}
     )
     assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "b", "c"]
     assert declared["alone"]["sentinels"] == [] and declared["alone"]["quorum"] == 0
     assert list(redis_deployments.linked(declared)) == ["cache"]
 
 
-def test_what_is_announced_is_where_the_others_reach_it():
+def test_endpoints_use_the_announced_address_and_port():
     announced = {"redis_announce_port": 16379, "redis_sentinel_announce_port": 36379, "redis_sentinel_quorum": 3}
     more = {"b": {"machine": "10.0.0.2", "says": {"redis_address": "Redis2.Example.COM.", "redis_port": "6380"}}}
-    declared = deployments({"common": SENTINEL, "hosts": {**THREE, **more}})["cache"]
+    declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, **more}})["cache"]
     assert [each["endpoint"] for each in declared["nodes"]][1] == "redis2.example.com 6380"
-    declared = deployments({"common": {**SENTINEL, **announced}, "hosts": {**THREE, **more}})["cache"]
+    declared = deployments({"common": {**SENTINEL, **announced}, "hosts": {**THREE_HOSTS, **more}})["cache"]
     assert [each["port"] for each in declared["nodes"]] == [16379, 16379, 16379]
     assert [each["port"] for each in declared["sentinels"]] == [36379, 36379, 36379]
     assert declared["quorum"] == 3
 
 
-def test_the_initial_primary_is_the_first_host_or_the_one_that_is_named():
-    declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "c"}, "hosts": THREE})["cache"]
+def test_initial_primary_is_the_configured_host_if_it_is_a_member():
+    declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "c"}, "hosts": THREE_HOSTS})["cache"]
     assert (declared["initial_primary"], declared["initial"]) == ("c", "10.0.0.3 6379")
-    declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "z"}, "hosts": THREE})["cache"]
+    declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "z"}, "hosts": THREE_HOSTS})["cache"]
     assert (declared["initial_primary"], declared["initial"]) == ("z", None)
 
 
-def test_a_host_without_a_deployment_makes_none_up():
-    declared = deployments({"common": {}, "hosts": {**THREE, "d": {"says": {"redis_deployment": 5}}}})
+def test_invalid_deployment_name_creates_no_deployment():
+    declared = deployments({"common": {}, "hosts": {**THREE_HOSTS, "d": {"says": {"redis_deployment": 5}}}})
     assert list(declared) == ["cache"]
 
 
 @pytest.mark.parametrize(
-    ("value", "hosts", "among", "found"),
+    ("value", "hosts", "modes", "found"),
     [
         ("cache", False, None, []),
         ("a", True, None, []),
@@ -326,11 +327,11 @@ def test_a_host_without_a_deployment_makes_none_up():
         ("z", True, None, [Message("REDIS_TARGET_UNKNOWN", "z", "-e target=cache", "(cache, single, a, b, c, d)")]),
     ],
 )
-def test_the_name_that_a_verb_is_given(value, hosts, among, found):
+def test_validates_the_target_of_an_operation(value, hosts, modes, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
-    declared = deployments({"common": SENTINEL, "hosts": {**THREE, "d": single}})
-    said = redis_deployments.validate_target("target", value, declared, hosts=hosts, modes=among)
-    assert list(said) == found
+    declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, "d": single}})
+    target_errors = redis_deployments.validate_target("target", value, declared, hosts=hosts, modes=modes)
+    assert list(target_errors) == found
     assert list(redis_deployments.validate_target("target", "a", {})) == [
         Message("REDIS_TARGET_UNKNOWN", "a", "-e target=cache")
     ]
@@ -340,38 +341,40 @@ def test_the_name_that_a_verb_is_given(value, hosts, among, found):
     ("playing", "missing"),
     [
         ("abcdwxy", ""),
-        # without the one that is named, as with the application alone
+        # The play excludes the target deployment, for example with --limit on the application host.
         ("", "xabwc"),
         ("x", "abwc"),
-        # the Sentinel on w would have the new password of `other`, and its servers would not
+        # The Sentinel on w would get the new password of `other`, but its servers would not.
         ("abwx", "c"),
         ("abcx", "w"),
         ("abcw", "x"),
-        # what has nothing in common with them is nobody's matter
+        # Unrelated deployments can be left out.
         ("abcwx", ""),
         ("abcwxy", "d"),
     ],
 )
-def test_passwords_change_on_all_who_share_them(playing, missing):
+def test_password_rotation_requires_all_hosts_that_share_the_password(playing, missing):
     declared = {
         "cache": {"nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "w"}]},
         "other": {"nodes": [{"host": "c"}], "sentinels": [{"host": "w"}]},
         "single": {"nodes": [{"host": "d"}], "sentinels": []},
     }
-    said = list(redis_deployments.rotated_in_part("cache", declared, {"x": "cache", "y": "single"}, [*playing]))
-    assert said == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
-    assert {*re.findall(r"\b[bcdwxy]\b", " ".join(said))} <= {*missing}
+    target_errors = list(
+        redis_deployments.rotated_in_part("cache", declared, {"x": "cache", "y": "single"}, [*playing])
+    )
+    assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
+    assert {*re.findall(r"\b[bcdwxy]\b", " ".join(target_errors))} <= {*missing}
 
 
 @pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "redis_remove", "a")])])
-def test_a_host_that_is_called_as_its_deployment_is_not_mistaken_for_all(count, found):
+def test_rejects_target_that_names_both_a_host_and_a_larger_deployment(count, found):
     declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
-    said = redis_deployments.validate_target("redis_remove", "a", declared, hosts=True)
-    assert list(said) == found
+    target_errors = redis_deployments.validate_target("redis_remove", "a", declared, hosts=True)
+    assert list(target_errors) == found
 
 
 @pytest.mark.parametrize("page", ["redis-deployments", "reliability"])
-def test_pages_say_when_a_primary_that_is_cut_off_refuses_writes(page):
+def test_docs_state_the_baseline_min_replicas_settings(page):
     baseline, text = DERIVED["__redis_mode_baseline"]["sentinel"], (ROOT / f"docs/{page}.md").read_text("utf-8")
     [(replicas, lag)] = re.findall(r"`min-replicas-to-write: (\d+)` and `min-replicas-max-lag: (\d+)`", text)
     assert (int(replicas), int(lag)) == (baseline["min-replicas-to-write"], baseline["min-replicas-max-lag"])

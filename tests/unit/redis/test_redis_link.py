@@ -1,4 +1,4 @@
-"""The connection to a server of this machine: beside what was found of it, and another one after a restart."""
+"""Steps that use the connection to the local server: repointing a replica, and reconnecting after a restart."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -21,8 +21,8 @@ def link():
     return made
 
 
-def test_replicas_change_to_the_other_door_of_their_primary_one_after_the_other(link, monkeypatch):
-    """All at once they would leave it without any, and it would refuse writes."""
+def test_replicas_switch_to_the_new_primary_port_one_at_a_time(link, monkeypatch):
+    """If all switched at once, the primary would have no replicas and would refuse writes."""
     nodes = [{"address": f"10.0.0.{n}", "port": 7379} for n in (1, 2, 3)]
     seen = [["10.0.0.2 6379"], [], ["10.0.0.1 7379"]]
 
@@ -37,7 +37,7 @@ def test_replicas_change_to_the_other_door_of_their_primary_one_after_the_other(
     assert seen == [] and link.client.commands == [("REPLICAOF", "10.0.0.3", "7379")]
 
 
-def test_a_sentinel_is_reached_anew_after_its_restart(link, monkeypatch):
+def test_reconnects_to_sentinel_after_its_restart(link, monkeypatch):
     old, new = link.client, Server()
     monkeypatch.setattr(sentinel.unit_start, "run", lambda *_words: None)
     monkeypatch.setattr(sentinel.systemd, "do", lambda *_words: None)

@@ -1,4 +1,4 @@
-"""As whom the toolkit logs in with redis_password: tried first is who it is, so that no server notes a refusal."""
+"""Choice of the user for redis_password. The most likely user is tried first, to keep denials out of the ACL log."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import login, resp
@@ -9,7 +9,7 @@ BOTH = ["", "cistern-admin"]
 
 @pytest.fixture
 def machine(tmp_path, monkeypatch):
-    """Give the machine these files."""
+    """Return a function that writes the machine's configuration files."""
 
     def has(**texts):
         for name, text in texts.items():
@@ -19,17 +19,17 @@ def machine(tmp_path, monkeypatch):
     return has
 
 
-def test_the_files_of_a_machine_tell_it_by_the_port(machine):
+def test_login_user_order_follows_the_local_conf_file_for_the_port(machine):
     assert login.users(6379) == BOTH
     machine(redis=OPEN, sentinel="port 26379\nuser default on\n")
-    # nothing is known of the last, which is another machine's
+    # No local file has the last port.
     assert [login.users(port) for port in (6379, 26379, 6390)] == [BOTH] * 3
     machine(other=CLOSED)
     assert [login.users(port)[0] for port in (6379, 26379, 7380, 6390)] == ["", "", *[BOTH[1]] * 2]
 
 
 class Server(resp.Connection):
-    """Takes the password of these users alone."""
+    """Accepts the password only for the given users."""
 
     def __init__(self, *takes):
         self.takes, self.seen = takes, []
@@ -41,7 +41,7 @@ class Server(resp.Connection):
             raise resp.Refused("WRONGPASS invalid username-password pair or user is disabled.")
 
 
-def test_the_others_are_tried_where_the_first_is_refused():
+def test_tries_the_next_user_if_authentication_fails():
     for takes, seen in ((BOTH, [""]), (BOTH[1:], BOTH)):
         server = Server(*takes)
         server.log_in("sesame", BOTH)

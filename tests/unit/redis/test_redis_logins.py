@@ -1,6 +1,6 @@
-"""For whom a real server takes the owner of a certificate.
+"""Authentication by client certificate, against a real server.
 
-REDIS_TEST_SERVER is the path of a redis-server of 8.6 or later, which Debian does not have yet.
+REDIS_TEST_SERVER is the path of a redis-server 8.6 or later, which Debian does not package yet.
 """
 
 import os
@@ -41,8 +41,8 @@ def default(request):
 
 
 @pytest.fixture
-def asked(authority, default, tmp_path, monkeypatch):
-    """Return what says as whom the server knows a name, by a certificate of this CA or of another."""
+def whoami(authority, default, tmp_path, monkeypatch):
+    """Return a function that connects with a certificate for a name and returns ACL WHOAMI."""
     with socket.create_server((HOST, 0)) as free:
         port = free.getsockname()[1]
     (tmp_path / "ca.crt").write_text(authority.pem())
@@ -55,7 +55,7 @@ def asked(authority, default, tmp_path, monkeypatch):
     (tmp_path / "redis.conf").write_text(text)
     server = subprocess.Popen([SERVER, "redis.conf"], cwd=tmp_path, stdout=subprocess.DEVNULL)
 
-    def ask(name, by=authority):
+    def query(name, by=authority):
         made = by.certificate_for(tmp_path / f"shown-{time.monotonic_ns()}", name)
         monkeypatch.setattr(resp.Connection, "shown", (made["sslcert"], made["sslkey"]))
         with resp.Connection(HOST, port) as connection:
@@ -67,15 +67,15 @@ def asked(authority, default, tmp_path, monkeypatch):
             break
         except ConnectionRefusedError:
             time.sleep(0.05)
-    yield ask
+    yield query
     server.kill()
     server.wait()
 
 
-def test_a_certificate_is_the_login_of_the_user_whose_name_it_has(asked, default):
-    assert asked("chat") == "chat"
-    for nobody in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
+def test_client_certificate_authenticates_the_user_in_its_common_name(whoami, default):
+    assert whoami("chat") == "chat"
+    for name_without_user in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
         with pytest.raises(resp.Refused, match="NOAUTH"):
-            asked(nobody)
+            whoami(name_without_user)
     with pytest.raises(OSError):
-        asked("chat", by=certificates.Authority.unknown())
+        whoami("chat", by=certificates.Authority.unknown())

@@ -78,7 +78,7 @@ def test_crashed_server_waits_for_twice_the_failure_detection_time(variables, se
     assert RedisInstance(resolve_checked({"a": variables})).restart_seconds == seconds
 
 
-def test_programs_get_users_only_if_they_are_installed():
+def test_service_users_exist_only_for_enabled_services():
     def list_users(variables, groups=None):
         model = RedisInstance(resolve_checked({"a": variables}, groups=groups))
         return [user["name"] for user in model.users]
@@ -90,7 +90,7 @@ def test_programs_get_users_only_if_they_are_installed():
 
 
 @pytest.mark.parametrize(("cache", "expected"), [(True, True), ("yes", True), (False, False), ("no", False)])
-def test_user_gets_the_cache_rules_if_a_string_means_true(cache, expected):
+def test_user_cache_option_accepts_boolean_strings(cache, expected):
     users = [{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}]
     [user] = RedisInstance(resolve_checked({"a": {"redis_users": users}})).users
     assert (user["rules"] != "+ping") == expected
@@ -128,7 +128,7 @@ def test_ignores_the_plan_of_an_earlier_play():
     assert [*RedisInstance(resolve_checked(replicated("a"), registers={"a": earlier})).deployments] == ["cache"]
 
 
-def test_rejects_a_host_outside_the_group():
+def test_rejects_a_host_outside_the_redis_group():
     with pytest.raises(AnsibleError, match="REDIS_HOST_NOT_IN_GROUP"):
         SPECS["observation"](resolve_checked({"a": {}, "b": {}}, "b", groups={"redis": ["a"]}))
 

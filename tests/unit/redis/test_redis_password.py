@@ -1,4 +1,4 @@
-"""Two passwords at once: whom a server lets in by both, who is waited for, and for how long."""
+"""Password rotation: accepting the old and new passwords together, and waiting for clients to switch."""
 
 import types
 
@@ -9,19 +9,22 @@ from messages import Message
 
 OLD, NEW, OTHER = map(digest, ("the old one", "the new one", "another one"))
 CHAT = {"name": "chat", "rules": "+get", "path": "", "digests": [NEW]}
-PROGRAM = {"name": "cistern-exporter", "rules": "+info", "path": "/nowhere", "digests": []}
+EXPORTER = {"name": "cistern-exporter", "rules": "+info", "path": "/nowhere", "digests": []}
 CLIENT = "id={id} addr=10.0.0.9:{id} name={name} age={age} flags=N cmd=get user={user}"
 
 
 class Server:
-    """Knows users by their digests, and clients; its clock is that of the test."""
+    """A fake server with users (as password digests) and connected clients."""
 
     def __init__(self, clients=(), **users):
         self.users, self.clients, self.settings = users, clients, {"masterauth": "the old one", "aclfile": ""}
 
     def execute_command(self, *words):
         if words == ("ACL", "LIST"):
-            return [f"user {name} on {' '.join('#' + each for each in has)} +@all" for name, has in self.users.items()]
+            return [
+                f"user {name} on {' '.join('#' + each for each in digests)} +@all"
+                for name, digests in self.users.items()
+            ]
         if words[:2] == ("ACL", "SETUSER"):
             self.users[words[2]] = [*self.users.get(words[2], []), *(each[1:] for each in words[3:] if each[0] == "#")]
         if words[:2] == ("CONFIG", "GET"):
@@ -32,11 +35,11 @@ class Server:
 
 
 def params(**more):
-    first = {"password": "the new one", "link_password": None, "default_user": True, "users": [CHAT, PROGRAM]}
+    first = {"password": "the new one", "link_password": None, "default_user": True, "users": [CHAT, EXPORTER]}
     return {**first, "phase": "accept", "known": 0, "seconds": 60, "restarted": False, **more}
 
 
-def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
+def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
     steps = redis_password.plan(server, params())
     assert list(map(redis_password.describe, steps)) == [
@@ -44,7 +47,7 @@ def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
         Message("ACL_ADD_PASSWORD", "chat"),
     ]
     redis_password.take(server, steps)
-    # a primary that has failed to accept it would refuse its replicas
+    # masterauth changes later: a primary that failed to add the new password would reject its replicas.
     assert server.settings["masterauth"] == "the old one"
     steps = redis_password.plan(server, params(phase="use"))
     assert list(map(redis_password.describe, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
@@ -55,24 +58,24 @@ def test_each_user_of_the_inventory_comes_in_by_both_and_nothing_is_left():
     assert redis_password.former(server, params()) == ["default", "chat"]
 
 
-def test_a_user_that_is_missing_is_made_and_one_without_a_password_keeps_its_own():
+def test_rotation_creates_missing_users_and_adds_no_password_to_certificate_users():
     by_certificate = {**CHAT, "name": "feed", "digests": []}
     server = Server(default=[NEW], feed=[OLD])
     server.settings["masterauth"] = "of the links"
-    asked = params(users=[CHAT, by_certificate], link_password="of the links")
-    assert redis_password.plan(server, {**asked, "phase": "use"}) == []
-    assert [(redis_password.describe(step), step["command"]) for step in redis_password.plan(server, asked)] == [
-        (Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])
-    ]
-    assert redis_password.former(server, asked) == ["feed"]
+    module_params = params(users=[CHAT, by_certificate], link_password="of the links")
+    assert redis_password.plan(server, {**module_params, "phase": "use"}) == []
+    assert [
+        (redis_password.describe(step), step["command"]) for step in redis_password.plan(server, module_params)
+    ] == [(Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])]
+    assert redis_password.former(server, module_params) == ["feed"]
 
 
-def test_where_default_is_off_its_password_is_nobodys():
+def test_rotation_ignores_the_old_password_of_a_disabled_default_user():
     server = Server(default=[OLD], chat=[OLD, NEW])
     assert redis_password.former(server, params(default_user=False)) == ["chat"]
 
 
-def test_it_comes_in_at_each_port_by_each_password_that_the_instance_may_have(monkeypatch):
+def test_connects_with_every_port_and_password_the_instance_may_have(monkeypatch):
     tried = []
     monkeypatch.setattr(redis_password.redis_server, "connect", lambda *where: tried.append(where))
     text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"
@@ -80,14 +83,14 @@ def test_it_comes_in_at_each_port_by_each_password_that_the_instance_may_have(mo
     assert tried == [(["10.0.0.1"], [7379, 6379], ["new", "former", "links"])]
 
 
-class Ended(Exception):
-    """What exit_json of a module does."""
+class ModuleExit(Exception):
+    """Raised by the fake exit_json."""
 
 
 @pytest.mark.parametrize(
     "clients, restarted, seconds, left",
     [
-        # one that connects for each request is not seen, and has the old one until it reads its .env
+        # A client that connects per request is not listed, and uses the old password until it reloads its .env.
         ([], False, 61, 0),
         ([], True, 0, 0),
         ([{"age": 500}], True, 61, 1),
@@ -96,19 +99,21 @@ class Ended(Exception):
         ([{"age": 500}], False, 61, 1),
     ],
 )
-def test_the_time_ends_early_only_where_every_application_was_restarted(monkeypatch, clients, restarted, seconds, left):
+def test_grace_period_ends_early_only_if_all_applications_were_restarted(
+    monkeypatch, clients, restarted, seconds, left
+):
     lines = [CLIENT.format(**{"id": 7 + n, "name": "", "user": "chat", **each}) for n, each in enumerate(clients)]
-    server, clock, ended = Server(lines, default=[NEW], chat=[OLD, NEW]), [0], {}
+    server, clock, result = Server(lines, default=[NEW], chat=[OLD, NEW]), [0], {}
     times = types.SimpleNamespace(
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)
     )
     monkeypatch.setattr(redis_password, "time", times)
 
     def exit_json(**found):
-        ended.update(found)
-        raise Ended
+        result.update(found)
+        raise ModuleExit
 
-    asked = params(restarted=restarted, known=10)
-    with pytest.raises(Ended):
-        redis_password.wait(types.SimpleNamespace(params=asked, check_mode=False, exit_json=exit_json), server)
-    assert (clock[0], len(ended["left"])) == (seconds, left)
+    module_params = params(restarted=restarted, known=10)
+    with pytest.raises(ModuleExit):
+        redis_password.wait(types.SimpleNamespace(params=module_params, check_mode=False, exit_json=exit_json), server)
+    assert (clock[0], len(result["left"])) == (seconds, left)

@@ -24,8 +24,8 @@ from messages import Message, expected, raises
 CASES = Cases("redis/instance", "want", "have", "deployment", "steps", "snapshot", "recovers_from", "refused")
 
 
-def in_a_deployment(case, want, have):
-    """One of three instances, a replica that is in line, where a case says `deployment` (what differs from that)."""
+def add_deployment(case, want, have):
+    """If the case has `deployment`, make the instance a synchronized replica in a deployment of three."""
     if "deployment" not in case:
         return want, have
     endpoints = {name: f"10.0.0.{number} 6379" for number, name in enumerate(("a", "b", "c"), start=1)}
@@ -54,8 +54,8 @@ def in_a_deployment(case, want, have):
     return {**want, "deployment": deployment}, {**have, "decision": decide(deployment, seen)}
 
 
-def test_what_is_not_ours_is_noted():
-    """In a container the kernel is the machine's; what an ACL file lets happen is its writer's."""
+def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
+    """The role manages neither the kernel of a container nor the contents of an ACL file."""
     want, have = usual()
     want, have = {**want, "kernel": {"vm.overcommit_memory": 1}}, {**have, "kernel": {}, "risks": ["a risk"]}
     assert notes(want, have) == ["a risk"]
@@ -66,7 +66,7 @@ def test_what_is_not_ours_is_noted():
     assert notes(want, {**have, "container": True, "kernel": {"vm.overcommit_memory": "1"}}) == ["a risk"]
 
 
-def test_there_are_cases():
+def test_instance_case_files_exist():
     assert len(CASES) >= 20
 
 
@@ -82,9 +82,9 @@ def assert_lists_every_detail(values, step, want):
 
 
 @CASES.each
-def test_plan(path):
+def test_instance_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = in_a_deployment(case, *usual())
+    want, have = add_deployment(case, *usual())
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     have["current"] = have["running"] or have["on_disk"] or SETTINGS
     untouched = copy.deepcopy((want, have))
@@ -107,8 +107,8 @@ def test_plan(path):
     ("force_restart", "with_file", "operations"),
     [(False, True, ["write", "restart"]), (False, False, ["restart"]), (True, True, ["restart"])],
 )
-def test_steps_of_a_restart(force_restart, with_file, operations):
-    """What else is due is not among them: the phase before has done it, or told it in check mode."""
+def test_restart_phase_contains_only_the_conf_write_and_the_restart(force_restart, with_file, operations):
+    """The previous phase has applied the other steps, or reported them in check mode."""
     want = {**usual()[0], "force_restart": force_restart}
     steps = [{"do": "set", "want": {}}, {"do": "write", "path": want["conf"]["path"]}, {"do": "restart"}]
     steps += [{"do": "write", "path": "/etc/other"}]
@@ -116,7 +116,7 @@ def test_steps_of_a_restart(force_restart, with_file, operations):
     assert restarts(steps[:2], want, with_file) == []
 
 
-def test_what_differs_is_shown_without_secrets():
+def test_diff_shows_changes_without_secrets():
     want, have = usual()
     conf, unit = want["conf"], want["files"][0]
     conf["content"] = "requirepass new\nport 1\n"
@@ -125,14 +125,14 @@ def test_what_differs_is_shown_without_secrets():
         {"do": "write", "path": conf["path"], "appendonly": "no"},
         {"do": "start", "unit": want["unit"]},
         {"do": "set", "have": {"hz": "1", "requirepass": "old"}, "want": {"hz": "2", "requirepass": "new"}},
-        # the same file once more, and one that goes
+        # The same file again, and a file to remove.
         {"do": "write", "path": conf["path"]},
         {"do": "remove", "path": unit["path"]},
     ]
-    of_conf, of_unit, of_server = diffs(steps, {**want, "files": [{**unit, "absent": True}]}, have)
-    assert (of_conf["before"], of_conf["after"]) == ("requirepass (hidden)\n", "requirepass (hidden)\nport 1\n")
-    assert (of_unit["before_header"], of_unit["before"], of_unit["after"]) == (unit["path"], "u\n", "")
-    assert of_server == {
+    conf_diff, unit_diff, server_diff = diffs(steps, {**want, "files": [{**unit, "absent": True}]}, have)
+    assert (conf_diff["before"], conf_diff["after"]) == ("requirepass (hidden)\n", "requirepass (hidden)\nport 1\n")
+    assert (unit_diff["before_header"], unit_diff["before"], unit_diff["after"]) == (unit["path"], "u\n", "")
+    assert server_diff == {
         "before_header": "running server",
         "after_header": "running server",
         "before": "hz 1\nrequirepass (hidden)\n",
@@ -141,7 +141,7 @@ def test_what_differs_is_shown_without_secrets():
     assert diffs([], want, have) == []
 
 
-def test_a_kernel_that_is_not_as_it_should_be_is_noted_in_a_container_alone():
+def test_warns_about_wrong_kernel_parameter_only_in_a_container():
     want, have = usual()
     have = {**have, "risks": [], "kernel": {"vm.overcommit_memory": "0"}}
     assert notes(want, have) == []

@@ -1,4 +1,4 @@
-"""How a server is taken off its machine."""
+"""Planning the removal of a server from its machine."""
 
 import types
 
@@ -51,53 +51,53 @@ STOPPED = [
 ]
 
 
-def test_its_data_stays_unless_it_is_to_go():
+def test_removal_keeps_data_unless_deletion_is_requested():
     assert steps() == STOPPED
     assert steps({"data": True}) == [*STOPPED, Message("FILE_REMOVE", "/var/lib/redis/dump.rdb")]
 
 
 @pytest.mark.parametrize("active", ["inactive", "failed"])
-def test_one_that_does_not_run_is_not_stopped(active):
+def test_removal_does_not_stop_an_inactive_unit(active):
     assert steps(unit={"active": active, "enabled": "enabled"}) == STOPPED[1:]
 
 
-def test_one_that_starts_over_and_over_is_stopped():
+def test_removal_stops_a_unit_in_a_restart_loop():
     assert steps(unit={"active": "activating", "enabled": "disabled"})[0] == Message(
         "UNIT_STOP", "redis-server.service"
     )
 
 
-def test_a_second_run_has_nothing_to_do():
+def test_removal_is_idempotent():
     assert steps(unit={"active": "inactive", "enabled": "disabled"}, files=[]) == []
 
 
-def test_units_are_read_again_where_a_file_of_theirs_goes():
+def test_removal_skips_daemon_reload_if_no_unit_file_is_removed():
     assert steps(files=["/etc/redis/redis.conf"])[-1] == Message("FILE_RENAME", "/etc/redis/redis.conf")
 
 
-def test_a_primary_whose_deployment_stays_is_not_stopped():
+def test_refuses_to_remove_the_primary_of_a_remaining_deployment():
     with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "playbooks/redis_failover.yml", "redis_failover=cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision("192.0.2.1 6379"))
 
 
-def test_nothing_is_stopped_while_nobody_can_say_who_is_primary():
+def test_refuses_removal_while_the_primary_is_undetermined():
     with raises(Refused, "SENTINEL_FAILOVER_IN_PROGRESS", "cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision(None, settled=False))
 
 
 @pytest.mark.parametrize("active", ["active", "inactive"])
-def test_a_replica_goes_and_so_does_what_has_stopped_before(active):
+def test_removes_a_replica_or_an_already_stopped_primary(active):
     primary = "192.0.2.2 6379" if active == "active" else "192.0.2.1 6379"
     unit = {"active": active, "enabled": "enabled"}
     assert steps({"deployment": DEPLOYMENT}, decision=decision(primary), unit=unit)[-1] == Message("UNIT_DAEMON_RELOAD")
 
 
-def test_a_node_that_serves_slots_stays():
+def test_refuses_to_remove_a_node_that_owns_slots():
     with raises(Refused, "CLUSTER_NODE_HAS_SLOTS", 5461, "0-5460", "cache"):
         steps({"deployment": DEPLOYMENT}, serves=["0-5460"])
 
 
-def test_what_a_cluster_goes_on_without_does_not_come_back_with_its_node():
+def test_removal_renames_nodes_conf_and_data_of_a_cluster_node():
     aside = [Message("FILE_RENAME", "/var/lib/redis/nodes.conf"), Message("FILE_RENAME", "/var/lib/redis/dump.rdb")]
     assert steps({"deployment": DEPLOYMENT}, membership=["/var/lib/redis/nodes.conf"]) == [*STOPPED, *aside]
 
@@ -111,10 +111,10 @@ def test_what_a_cluster_goes_on_without_does_not_come_back_with_its_node():
         ("", False, []),
     ],
 )
-def test_what_a_server_writes_when_it_stops_goes_too(tmp_path, conf, runs, found):
+def test_data_to_delete_includes_the_snapshot_written_at_shutdown(tmp_path, conf, runs, found):
     assert observe.data(str(tmp_path), conf, runs) == [str(tmp_path / name) for name in found]
 
 
-def test_what_a_node_knew_of_its_cluster_is_data_too(tmp_path):
+def test_data_to_delete_includes_nodes_conf(tmp_path):
     (tmp_path / "nodes.conf").touch()
     assert observe.data(str(tmp_path), "", runs=False) == [str(tmp_path / "nodes.conf")]

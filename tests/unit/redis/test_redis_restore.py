@@ -1,9 +1,8 @@
-"""How a backup is restored: each file of cases/redis/restore is one case of the plan; then its steps, at servers that
-obey.
+"""Planning and applying a restore. Each file in cases/redis/restore is one planning case.
 
-A case changes `usual`, three instances in line below redis1 with three Sentinels, on the machine of redis1: `want` and
-`have` are laid over it, what is `gone` is not there, `steps` are the sentences that an operator would read, `refused`
-is a part of the refusal. r1 is the endpoint of redis1, s1 that of its Sentinel.
+`want` and `have` override usual(): the primary redis1, two synchronized replicas and three Sentinels, observed from
+redis1. The value `gone` removes a key. `steps` and `refused` contain the expected message codes and values. r1 is the
+endpoint of redis1, and s1 that of its Sentinel.
 """
 
 import copy
@@ -73,7 +72,7 @@ def usual():
 
 
 def merged(base, change):
-    """A mapping is laid over a mapping; anything else replaces, and what is gone is not there."""
+    """Merge mappings recursively. Other values are replaced, and the value "gone" removes a key."""
     change = SHORT.get(change, change) if isinstance(change, str) else change
     if not isinstance(base, dict) or not isinstance(change, dict):
         return change
@@ -81,63 +80,63 @@ def merged(base, change):
     return {key: value for key, value in {**base, **changed}.items() if value != "gone"}
 
 
-def made(change=None):
+def build_state(change=None):
     """Return (want, have) of a case."""
     want, have = usual()
     want, have = merged(want, (change or {}).get("want", {})), merged(have, (change or {}).get("have", {}))
-    # nobody can read the settings of a server that does not answer
+    # An unreachable server has no settings.
     return want, {**have, "settings": have["settings"] or {}}
 
 
-def sentences(want, have):
+def describe_plan(want, have):
     sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
     return [describe(step, want, names(want["deployment"]), sentinels) for step in plan(want, have)]
 
 
-def test_there_are_cases():
+def test_restore_case_files_exist():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan(path):
+def test_restore_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = made(case)
+    want, have = build_state(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert sentences(want, have) == expected(case["steps"])
+        assert describe_plan(want, have) == expected(case["steps"])
     assert (want, have) == untouched
 
 
 @pytest.mark.parametrize(
-    ("found", "closes", "back"),
+    ("found", "blocking_values", "original"),
     [
         ("0", [1000000], 0),
         ("1", [1000001], 1),
         ("999999", [1999999], 999999),
-        # of a run that was killed
+        # Left by an interrupted run.
         ("1000000", [], 0),
         ("1000001", [], 1),
     ],
 )
-def test_writes_are_taken_again_by_the_rule_of_before(found, closes, back):
-    steps = plan(*made({"have": {"settings": {REPLICAS: found}}}))
-    assert [step["to"] for step in steps if step["do"] == "close"] == closes
-    assert [step["to"] for step in steps if step["do"] == "open"] == [back]
+def test_restore_resets_min_replicas_to_write_to_its_original_value(found, blocking_values, original):
+    steps = plan(*build_state({"have": {"settings": {REPLICAS: found}}}))
+    assert [step["to"] for step in steps if step["do"] == "close"] == blocking_values
+    assert [step["to"] for step in steps if step["do"] == "open"] == [original]
 
 
-def test_each_sentinel_fails_over_again_after_its_own_time():
+def test_restore_resets_each_sentinel_to_its_own_down_after_time():
     patience = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
-    steps = plan(*made({"have": {"patience": patience}}))
+    steps = plan(*build_state({"have": {"patience": patience}}))
     assert [step["endpoint"] for step in steps if step["do"] == "hold"] == [S1]
     found = [(step["endpoint"], step["to"]) for step in steps if step["do"] == "release"]
     assert found == [(S1, 5000), (S2, 30000), (S3, 1)]
 
 
 @pytest.mark.parametrize(
-    ("me", "change", "does"),
+    ("me", "change", "is_responsible"),
     [
         (R1, {}, True),
         (R2, {}, False),
@@ -146,11 +145,11 @@ def test_each_sentinel_fails_over_again_after_its_own_time():
         (R1, {"primary": None, "journal": {}}, True),
     ],
 )
-def test_the_primary_acts_or_who_has_begun(me, change, does):
-    assert acts(me, {**usual()[1], **change}) is does
+def test_restore_runs_on_the_primary_or_on_the_host_with_a_journal(me, change, is_responsible):
+    assert acts(me, {**usual()[1], **change}) is is_responsible
 
 
-def test_a_backup_has_to_fit():
+def test_refuses_backup_that_exceeds_maxmemory_or_the_database_count():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
     fits({"settings": settings}, {"memory": limit, "databases": 16})
@@ -159,19 +158,19 @@ def test_a_backup_has_to_fit():
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
         fits({"settings": settings}, {"memory": limit, "databases": 17})
     fits({"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17})
-    # a server says both; nothing less is taken for no limit
+    # Missing settings mean the server's defaults, not "unlimited".
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", 16):
         fits({"settings": {}}, {"memory": 1 << 60, "databases": 17})
 
 
-# -- the steps, at servers that obey
+# -- Applying the steps to fake servers
 
 DOWN = "SET cache down-after-milliseconds"
 PORT = 40001
 
 
 class Server:
-    """A connection to an instance: `keys` is {number: {key: value}}, all of them texts; `ttl` are those that expire."""
+    """A fake connection. `keys` is {database: {key: string value}}; `ttl` lists the keys that expire."""
 
     def __init__(self, world, name, keys=None, ttl=()):
         self.world, self.name, self.keys, self.ttl = world, name, keys or {}, ttl
@@ -215,10 +214,11 @@ class Server:
         return self.world.loading()
 
 
-class World:
-    """A deployment, a repository and a journal; `done` is what was asked of them, each with whether a journal is there.
+class FakeDeployment:
+    """A fake deployment, repository and journal. `done` records each command and whether the journal existed.
 
-    `fails` is {(name, first words): error}: refused where it is a RedisError, and else done, but nobody is told.
+    `fails` is {(name, command prefix): error}. RedisError and Refused reject the command. With any other error, the
+    command takes effect and its reply is lost.
     """
 
     def __init__(self, folder, want, have, fails=None):
@@ -238,7 +238,7 @@ class World:
         if have["journal"]:
             restore_observe.write(self.state, have["journal"])
 
-    # as Servers
+    # The interface of Servers
 
     def connect(self, endpoint, seconds):
         assert seconds >= 120
@@ -260,21 +260,23 @@ class World:
         follow = {**usual()[1]["nodes"][R2]}
         return {"nodes": {each: follow if each != R1 else {**follow, "role": "primary"} for each in self.nodes}}
 
-    # what they do
+    # Command execution
 
     def do(self, name, words):
         text = " ".join(map(str, words))
         found = [
-            error for (who, start), error in self.fails.items() if who == name and f"{text} ".startswith(f"{start} ")
+            error
+            for (target, start), error in self.fails.items()
+            if target == name and f"{text} ".startswith(f"{start} ")
         ]
         error = found[0] if found else None
         self.done.append((name, text, self.journal() is not None))
         if not isinstance(error, (RedisError, Refused)):
-            self.obey(name, words)
+            self.execute(name, words)
         if error:
             raise error
 
-    def obey(self, name, words):
+    def execute(self, name, words):
         me = self.nodes[R1]
         if words[:2] == ("SET", "cache"):
             self.patience[name] = words[3]
@@ -288,7 +290,7 @@ class World:
             self.dump.write_bytes(b"REDIS")
 
     def loading(self):
-        """Return INFO of redis1: what a test says, one after the other, and then that it has all of it."""
+        """Return INFO of redis1: each entry of `states` in turn, and then a completed synchronization."""
         follows = {"role": "slave", "master_port": PORT, "master_link_status": "down", "master_replid": "id of redis1"}
         if self.states:
             found = self.states.pop(0)
@@ -299,7 +301,7 @@ class World:
             node.keys = copy.deepcopy(self.source.keys)
         return {**follows, "master_link_status": "up", "master_replid": self.source.replid}
 
-    # as Programs
+    # The interface of Programs
 
     def run(self, verb, request=None):
         self.requests += [request] if request else []
@@ -314,24 +316,24 @@ class World:
     def copy(self, path, name):
         assert Path(path) == self.dump and self.dump.exists() and name == "copy/dump.rdb"
 
-    # what is asserted
+    # Helpers for assertions
 
     def journal(self):
         return restore_observe.read(self.state)
 
-    def is_as_before(self):
-        """Whether everything is as it was where nobody had begun, and nothing lies about."""
+    def has_original_state(self):
+        """Return whether the original settings are in effect and no journal or temporary file remains."""
         settings = int(self.have["settings"][REPLICAS]) % 1_000_000
         return (self.settings[REPLICAS], self.nodes[R1].follows, self.journal(), sorted(os.listdir(self.state))) == (
             *(settings, None, None, []),
         ) and self.patience == {each: value % 1_000_000_000 for each, value in self.have["patience"].items()}
 
-    def texts(self, *but):
-        return [(name, text) for name, text, _journal in self.done if text.split()[0] not in but]
+    def commands(self, *excluded):
+        return [(name, text) for name, text, _journal in self.done if text.split()[0] not in excluded]
 
 
 class Source:
-    """A server that has loaded the backup, which it is handed in a folder."""
+    """A fake temporary server that has loaded the backup from a directory."""
 
     world = None
 
@@ -353,14 +355,14 @@ class Source:
 
 
 @pytest.fixture
-def restored(tmp_path, monkeypatch):
-    """Return what takes the plan of a case, and returns the world and what was raised."""
+def run_restore(tmp_path, monkeypatch):
+    """Return a function that applies the plan of a case and returns (fake deployment, error message or None)."""
     monkeypatch.setattr(restore_apply, "Source", Source)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
 
     def take(fails=None, change=None, before=None):
-        want, have = made(change)
-        world = Source.world = World(tmp_path, want, have, fails)
+        want, have = build_state(change)
+        world = Source.world = FakeDeployment(tmp_path, want, have, fails)
         if before:
             before(world)
         programs = Programs("cistern-redis-backup-redis", str(world.state))
@@ -376,69 +378,79 @@ def restored(tmp_path, monkeypatch):
     return take
 
 
-REFUSES = {"refuse": ("redis1", f"CONFIG SET {REPLICAS} 1000001"), "take": ("redis1", f"CONFIG SET {REPLICAS} 1")}
-HELD = [(each, f"{DOWN} 1000005000") for each in (S1, S2, S3)]
-RELEASED = [(each, f"{DOWN} 5000") for each in (S1, S2, S3)]
+WRITE_GATE = {"refuse": ("redis1", f"CONFIG SET {REPLICAS} 1000001"), "take": ("redis1", f"CONFIG SET {REPLICAS} 1")}
+FAILOVER_SUSPENDED = [(each, f"{DOWN} 1000005000") for each in (S1, S2, S3)]
+FAILOVER_RESUMED = [(each, f"{DOWN} 5000") for each in (S1, S2, S3)]
 LOADED = [("redis1", f"REPLICAOF 127.0.0.1 {PORT}"), ("redis1", "REPLICAOF NO ONE")]
 FETCHED = [*(("program", "fetch 3810fb4c"), ("source", "login  "), ("source", "begin"), ("source", "leave out [] []"))]
 WRITTEN = [(f"redis{number}", "BGSAVE") for number in (1, 2, 3)]
-OPENED = [REFUSES["take"], ("redis1", "CONFIG REWRITE")]
+WRITES_RESUMED = [WRITE_GATE["take"], ("redis1", "CONFIG REWRITE")]
 
 
-def test_what_could_fail_comes_before_what_changes_something(restored):
-    world, error = restored()
+def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run_restore):
+    world, error = run_restore()
     assert error is None
     saved = [("redis1", "BGSAVE"), ("program", "store")]
-    expected = [*FETCHED, *HELD, REFUSES["refuse"], *saved, *LOADED, *WRITTEN, *OPENED, *RELEASED, ("source", "end")]
-    assert world.texts() == expected
-    assert world.is_as_before() and world.way_back() == "4e00c3e7"
+    expected = [
+        *FETCHED,
+        *FAILOVER_SUSPENDED,
+        WRITE_GATE["refuse"],
+        *saved,
+        *LOADED,
+        *WRITTEN,
+        *WRITES_RESUMED,
+        *FAILOVER_RESUMED,
+        ("source", "end"),
+    ]
+    assert world.commands() == expected
+    assert world.has_original_state() and world.way_back() == "4e00c3e7"
     rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_from=4e00c3e7")
     assert rollback_point in world.steps
-    assert [text for text in world.steps if text != rollback_point] == sentences(world.want, world.have)
+    assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
 
 
-def test_the_journal_is_there_from_the_way_back_until_writes_are_taken(restored):
-    world, _error = restored()
-    there = [(name, text) for name, text, journal in world.done if journal]
-    assert there == [*LOADED, *WRITTEN]
+def test_journal_exists_from_the_rollback_point_until_writes_resume(run_restore):
+    world, _error = run_restore()
+    journaled = [(name, text) for name, text, journal in world.done if journal]
+    assert journaled == [*LOADED, *WRITTEN]
 
 
-def test_a_server_that_keeps_nothing_is_left_without_a_file(restored):
-    world, error = restored(change={"have": {"settings": {"save": ""}}})
-    assert error is None and world.texts().count(("redis1", "BGSAVE")) == 1 and not world.dump.exists()
+def test_restore_leaves_no_rdb_file_on_a_server_without_persistence(run_restore):
+    world, error = run_restore(change={"have": {"settings": {"save": ""}}})
+    assert error is None and world.commands().count(("redis1", "BGSAVE")) == 1 and not world.dump.exists()
 
 
-def test_the_file_that_a_server_had_stays(restored):
-    world, error = restored(
+def test_restore_updates_an_existing_rdb_file_on_a_server_without_persistence(run_restore):
+    world, error = run_restore(
         change={"have": {"settings": {"save": ""}}}, before=lambda world: world.dump.write_bytes(b"old")
     )
     assert error is None and world.dump.read_bytes() == b"REDIS"
 
 
-def test_where_there_was_nothing_there_is_no_way_back(restored):
+def test_restore_into_an_empty_server_saves_no_rollback_point(run_restore):
     def emptied(world):
         world.nodes[R1].keys = {}
 
-    world, error = restored(before=emptied)
-    assert error is None and ("program", "store") not in world.texts() and world.way_back() == ""
+    world, error = run_restore(before=emptied)
+    assert error is None and ("program", "store") not in world.commands() and world.way_back() == ""
     assert [journal for name, text, journal in world.done if text.startswith("REPLICAOF")] == [True, True]
 
 
-def test_the_server_of_the_backup_gets_the_login_of_the_primary_and_the_request(restored):
+def test_temporary_server_gets_the_replication_credentials_and_key_filters(run_restore):
     login = {"masteruser": "replica", "masterauth": "geheim"}
-    world, error = restored(change={"want": {"only": ["a"], "without": ["b"]}, "have": {"settings": login}})
+    world, error = run_restore(change={"want": {"only": ["a"], "without": ["b"]}, "have": {"settings": login}})
     assert error is None
-    assert world.texts()[1:4:2] == [("source", "login replica geheim"), ("source", "leave out ['a'] ['b']")]
+    assert world.commands()[1:4:2] == [("source", "login replica geheim"), ("source", "leave out ['a'] ['b']")]
 
 
 @pytest.mark.parametrize("moment", [None, 1795867201])
-def test_the_backup_is_asked_for_as_of_the_moment_that_is_meant(restored, moment):
+def test_fetch_request_includes_the_recovery_point_and_source(run_restore, moment):
     source = {"repository": "/srv/other"}
-    world, error = restored(change={"want": {"source": source, "snapshot": {"moment": moment}}})
+    world, error = run_restore(change={"want": {"source": source, "snapshot": {"moment": moment}}})
     assert error is None and world.requests == [{"from": "3810fb4c", "moment": moment, "source": source}]
 
 
-# -- a step that fails before the data is another
+# -- Failures before the data is replaced
 
 LOST = TimeoutError("timed out")
 
@@ -452,27 +464,27 @@ LOST = TimeoutError("timed out")
         ((S1, f"{DOWN} 1000005000"), LOST),
         ((S2, f"{DOWN} 1000005000"), LOST),
         ((S3, f"{DOWN} 1000005000"), RedisError("NOAUTH")),
-        (REFUSES["refuse"], LOST),
-        (REFUSES["refuse"], RedisError("NOPERM")),
+        (WRITE_GATE["refuse"], LOST),
+        (WRITE_GATE["refuse"], RedisError("NOPERM")),
         (("redis1", "BGSAVE"), RedisError("NOPERM")),
         (("program", "store"), Refused("the repository does not answer")),
-        # the server may have begun
+        # The server may already have started to replicate.
         (("redis1", "REPLICAOF 127.0.0.1"), LOST),
         (("redis1", "REPLICAOF 127.0.0.1"), RedisError("NOPERM")),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, tuple) else type(value).__name__,
 )
-def test_what_was_changed_is_put_back(restored, where, error):
-    world, found = restored({where: error})
+def test_restore_rolls_back_after_a_failure_before_loading(run_restore, where, error):
+    world, found = run_restore({where: error})
     assert found == Message("RESTORE_FAILED", error, "RESTORE_ROLLED_BACK")
-    assert world.is_as_before()
+    assert world.has_original_state()
 
 
-def test_a_run_that_is_told_to_end_puts_back(restored):
+def test_restore_rolls_back_on_sigterm(run_restore):
     ended = Failed("the run was ended by SIGTERM")
-    world, found = restored(before=lambda world: world.states.extend([{}, {"master_sync_read_bytes": 5}, ended]))
+    world, found = run_restore(before=lambda world: world.states.extend([{}, {"master_sync_read_bytes": 5}, ended]))
     assert found == Message("RESTORE_FAILED", ended, "RESTORE_ROLLED_BACK")
-    assert world.is_as_before() and world.texts("SET")[-2:] == [REFUSES["take"], ("source", "end")]
+    assert world.has_original_state() and world.commands("SET")[-2:] == [WRITE_GATE["take"], ("source", "end")]
 
 
 @pytest.mark.parametrize(
@@ -486,18 +498,18 @@ def test_a_run_that_is_told_to_end_puts_back(restored):
         ({"databases": "4"}, None),
     ],
 )
-def test_what_would_not_do_is_refused_before_the_data_is_touched(restored, settings, outcome):
-    world, found = restored(change={"have": {"settings": settings}})
-    assert world.is_as_before() and found == outcome
-    touched = [text for _name, text in world.texts() if text.startswith(("REPLICAOF", "BGSAVE"))]
+def test_refuses_incompatible_settings_before_touching_data(run_restore, settings, outcome):
+    world, found = run_restore(change={"have": {"settings": settings}})
+    assert world.has_original_state() and found == outcome
+    touched = [text for _name, text in world.commands() if text.startswith(("REPLICAOF", "BGSAVE"))]
     assert bool(touched) is not bool(outcome)
 
 
-def test_what_cannot_be_put_back_is_named_and_remembered(restored):
-    away = {("redis1", "REPLICAOF 127.0.0.1"): LOST, (S2, f"{DOWN} 5000"): ConnectionError("nothing answers")}
-    world, found = restored(away)
+def test_incomplete_rollback_is_reported_and_keeps_the_journal(run_restore):
+    failures = {("redis1", "REPLICAOF 127.0.0.1"): LOST, (S2, f"{DOWN} 5000"): ConnectionError("nothing answers")}
+    world, found = run_restore(failures)
     assert found == Message("RESTORE_FAILED", ["timed out", "RESTORE_ROLLBACK_INCOMPLETE", "nothing answers"])
-    # the rest is put back all the same; the next run goes on
+    # Everything else is rolled back, and the next run resumes.
     assert world.settings[REPLICAS] == 1 and world.patience[S1] == world.patience[S3] == 5000
     assert world.nodes[R1].follows is None
     assert world.journal() == {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
@@ -509,21 +521,21 @@ KILLED = {"settings": {REPLICAS: "1000000"}, "patience": {"s1": 1000030000, "s2"
 @pytest.mark.parametrize(
     "where", [("program", "fetch"), (S3, f"{DOWN} 1000005000"), ("program", "store")], ids=" ".join
 )
-def test_what_a_killed_run_has_left_is_put_back_too(restored, where):
-    """It had saved nothing, so the data is that of before: else nobody would take writes, and nothing would say so."""
-    world, found = restored({where: RedisError("does not answer")}, {"have": KILLED})
+def test_rollback_also_undoes_the_settings_left_by_a_killed_run(run_restore, where):
+    """The killed run had not replaced the data. Without this rollback, writes would stay blocked unnoticed."""
+    world, found = run_restore({where: RedisError("does not answer")}, {"have": KILLED})
     assert found == Message("RESTORE_FAILED", "does not answer", "RESTORE_ROLLED_BACK")
-    assert world.settings[REPLICAS] == 0 and world.is_as_before()
+    assert world.settings[REPLICAS] == 0 and world.has_original_state()
 
 
-# -- a step that fails when the data may be another
+# -- Failures after the data may have been replaced
 
 INCOMPLETE = Message("RESTORE_INCOMPLETE", "redis1", "4e00c3e7")
-AWAY = {"master_port": 1}
+OTHER_PRIMARY = {"master_port": 1}
 
 
-def nothing_is_put_back(world):
-    """Whether writes are refused and Sentinels wait, and the journal is there for the next run."""
+def assert_not_rolled_back(world):
+    """Assert that writes and failovers are still blocked and that the journal exists for the next run."""
     assert world.journal()["snapshot"] == "3810fb4c"
     assert world.settings[REPLICAS] >= 1_000_000 and min(world.patience.values()) >= 1_000_000_000
     assert not (world.state / "restore").exists() and not Path(f"{world.state}.restore").exists()
@@ -533,68 +545,68 @@ def nothing_is_put_back(world):
 @pytest.mark.parametrize(
     "states",
     [
-        [{}, {"loading": 1}, AWAY],
-        [{"loading": 1, "loading_loaded_bytes": 5}, {}, AWAY],
-        [{}, {"master_replid": "id of source"}, AWAY],
+        [{}, {"loading": 1}, OTHER_PRIMARY],
+        [{"loading": 1, "loading_loaded_bytes": 5}, {}, OTHER_PRIMARY],
+        [{}, {"master_replid": "id of source"}, OTHER_PRIMARY],
         [{"loading": 1}, ConnectionError("gone")],
     ],
-    ids=["loads", "has loaded", "is that of the backup", "gone"],
+    ids=["loading", "loaded", "has the backup's replication ID", "connection lost"],
 )
-def test_from_the_loading_on_nothing_is_put_back(restored, states):
-    world, found = restored(before=lambda world: world.states.extend(states))
-    assert INCOMPLETE in messages_in(found) and nothing_is_put_back(world)
-    assert world.texts()[-1] == ("source", "end") and ("redis1", "REPLICAOF NO ONE") not in world.texts()
+def test_restore_is_not_rolled_back_once_loading_has_started(run_restore, states):
+    world, found = run_restore(before=lambda world: world.states.extend(states))
+    assert INCOMPLETE in messages_in(found) and assert_not_rolled_back(world)
+    assert world.commands()[-1] == ("source", "end") and ("redis1", "REPLICAOF NO ONE") not in world.commands()
 
 
 @pytest.mark.parametrize(
     ("states", "restored_nothing"), [([{"master_sync_read_bytes": 5}] * 9, True), ([{"loading": 1}] * 9, False)]
 )
-def test_who_does_not_get_on_is_not_waited_for(restored, monkeypatch, states, restored_nothing):
+def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, restored_nothing):
     monkeypatch.setattr(restore_apply, "STALLED", 0)
-    world, found = restored(before=lambda world: world.states.extend(states))
+    world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
-    assert (world.is_as_before() and "RESTORE_ROLLED_BACK" in codes_in(found)) is restored_nothing
+    assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in codes_in(found)) is restored_nothing
     assert len(world.states) > 6
 
 
-def test_one_that_gets_on_is_waited_for(restored, monkeypatch):
+def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     clock = iter(range(0, 10**6, 100))
     monkeypatch.setattr(time, "monotonic", lambda: next(clock))
     monkeypatch.setattr(restore_apply, "STALLED", 250)
     states = [{"master_sync_read_bytes": number} for number in range(20)]
     states += [{"loading": 1, "loading_loaded_bytes": number} for number in range(20)]
-    world, error = restored(before=lambda world: world.states.extend(states))
+    world, error = run_restore(before=lambda world: world.states.extend(states))
     assert error is None and world.states == []
 
 
-def test_a_source_that_gets_another_identity_from_its_first_replica_is_taken_from(restored, monkeypatch):
-    """As it does where the backup is that of a server that had no replica, and in 6.x always (syncCommand)."""
+def test_restore_follows_a_changed_replication_id_of_the_temporary_server(run_restore, monkeypatch):
+    """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
     monkeypatch.setattr(restore_apply, "STALLED", 0)
-    world, error = restored(before=lambda world: setattr(world, "renews", True))
-    assert error is None and world.is_as_before()
+    world, error = run_restore(before=lambda world: setattr(world, "renews", True))
+    assert error is None and world.has_original_state()
 
 
-def test_what_is_of_another_source_is_not_that_of_the_backup(restored, monkeypatch):
+def test_link_with_a_different_replication_id_does_not_count_as_loaded(run_restore, monkeypatch):
     monkeypatch.setattr(restore_apply, "STALLED", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
-    world, found = restored(before=lambda world: world.states.extend([other] * 9))
-    assert found == Message("RESTORE_LOAD_STALLED", "redis1") and nothing_is_put_back(world)
+    world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
+    assert found == Message("RESTORE_LOAD_STALLED", "redis1") and assert_not_rolled_back(world)
 
 
-def test_a_server_that_somebody_else_changed_is_left_alone(restored):
-    world, found = restored(before=lambda world: world.states.append({"role": "master"}))
+def test_restore_rolls_back_if_the_server_role_changes_externally(run_restore):
+    world, found = run_restore(before=lambda world: world.states.append({"role": "master"}))
     assert found == Message("RESTORE_ROLE_CHANGED", "redis1", "RESTORE_ROLLED_BACK")
-    assert world.is_as_before()
+    assert world.has_original_state()
 
 
-def away(world):
+def make_unreachable(world):
     world.look = lambda: {"nodes": {R1: {"answers": False}}}
 
 
 LOADED_ALL = {"role": "slave", "master_port": PORT, "master_link_status": "up", "master_replid": "id of source"}
 
 
-def fewer(world):
+def drop_a_key(world):
     world.loading()
     del world.nodes[R3].keys[3]["c"]
     world.loading = lambda: LOADED_ALL
@@ -604,43 +616,45 @@ def fewer(world):
     ("fails", "before", "outcome"),
     [
         ({("redis1", "REPLICAOF NO"): RedisError("NOPERM")}, None, Message("RESTORE_FAILED", "NOPERM")),
-        ({}, away, Message("REDIS_SYNC_TIMEOUT", "REDIS_PRIMARY_UNAVAILABLE", "redis1")),
+        ({}, make_unreachable, Message("REDIS_SYNC_TIMEOUT", "REDIS_PRIMARY_UNAVAILABLE", "redis1")),
         ({}, lambda world: setattr(world.nodes[R1], "status", "err"), Message("RESTORE_AOF_REWRITE_FAILED")),
-        ({}, fewer, Message("RESTORE_KEY_COUNT_MISMATCH", "redis3", [0, 3, 1])),
+        ({}, drop_a_key, Message("RESTORE_KEY_COUNT_MISMATCH", "redis3", [0, 3, 1])),
     ],
-    ids=["load", "in sync", "follow", "compare"],
+    ids=["promotion fails", "primary unreachable", "AOF rewrite fails", "keys missing"],
 )
-def test_restored_data_is_never_taken_for_that_of_before(restored, monkeypatch, fails, before, outcome):
+def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
     monkeypatch.setattr(restore_apply, "ALL", 0)
-    world, found = restored(fails, before=before)
-    assert found == outcome and INCOMPLETE in messages_in(found) and nothing_is_put_back(world)
+    world, found = run_restore(fails, before=before)
+    assert found == outcome and INCOMPLETE in messages_in(found) and assert_not_rolled_back(world)
 
 
 @pytest.mark.parametrize(
-    "where", [REFUSES["take"], ("redis1", "CONFIG REWRITE"), (S1, f"{DOWN} 5000"), (S3, f"{DOWN} 5000")], ids=" ".join
+    "where",
+    [WRITE_GATE["take"], ("redis1", "CONFIG REWRITE"), (S1, f"{DOWN} 5000"), (S3, f"{DOWN} 5000")],
+    ids=" ".join,
 )
-def test_what_fails_at_the_end_leaves_a_restored_backup(restored, where):
-    world, found = restored({where: ConnectionError("gone")})
+def test_cleanup_failure_keeps_the_restored_data(run_restore, where):
+    world, found = run_restore({where: ConnectionError("gone")})
     assert found == Message("RESTORE_FAILED", "gone", "RESTORE_CLEANUP_INCOMPLETE", "playbooks/redis.yml")
     assert world.journal() is None and world.nodes[R1].keys == world.source.keys
-    assert world.texts()[-1] == ("source", "end")
+    assert world.commands()[-1] == ("source", "end")
 
 
-@pytest.mark.parametrize(("was", "becomes"), [("ok", "ok"), ("err", "ok"), ("ok", "err")])
-def test_an_append_only_file_is_waited_for(restored, monkeypatch, was, becomes):
-    """The server writes it anew, which is scheduled first; what it says of the last time is of before until then."""
+@pytest.mark.parametrize(("previous_status", "new_status"), [("ok", "ok"), ("err", "ok"), ("ok", "err")])
+def test_restore_waits_for_the_aof_rewrite(run_restore, monkeypatch, previous_status, new_status):
+    """While the rewrite is only scheduled, aof_last_bgrewrite_status still describes the previous one."""
     monkeypatch.setattr(restore_apply.redis_server, "save", lambda client: client.execute_command("BGSAVE"))
 
     def busy(world):
-        world.nodes[R1].busy, world.nodes[R1].status = [was] * 3, becomes
+        world.nodes[R1].busy, world.nodes[R1].status = [previous_status] * 3, new_status
 
-    world, error = restored(before=busy)
-    assert world.nodes[R1].busy == [] and bool(error) is (becomes == "err")
+    world, error = run_restore(before=busy)
+    assert world.nodes[R1].busy == [] and bool(error) is (new_status == "err")
 
 
-# -- a run that goes on
+# -- Resuming an interrupted restore
 
-BEGUN = {
+INTERRUPTED = {
     "primary": None,
     "settled": False,
     "settings": {REPLICAS: "1000001"},
@@ -649,10 +663,10 @@ BEGUN = {
 }
 
 
-def test_a_run_that_goes_on_keeps_the_way_back(restored):
-    world, error = restored(change={"have": BEGUN})
-    assert error is None and world.is_as_before() and world.way_back() == "4e00c3e7"
-    assert world.texts() == [*FETCHED, *LOADED, *WRITTEN, *OPENED, *RELEASED, ("source", "end")]
+def test_resumed_restore_keeps_the_original_rollback_point(run_restore):
+    world, error = run_restore(change={"have": INTERRUPTED})
+    assert error is None and world.has_original_state() and world.way_back() == "4e00c3e7"
+    assert world.commands() == [*FETCHED, *LOADED, *WRITTEN, *WRITES_RESUMED, *FAILOVER_RESUMED, ("source", "end")]
 
 
 @pytest.mark.parametrize(
@@ -660,33 +674,36 @@ def test_a_run_that_goes_on_keeps_the_way_back(restored):
     [("program", "fetch"), ("source", "begin"), ("source", "leave out"), ("redis1", "REPLICAOF 127.0.0.1")],
     ids=" ".join,
 )
-def test_a_run_that_goes_on_and_fails_early_forgets_nothing(restored, where):
-    world, found = restored({where: Refused("no")}, {"have": BEGUN})
-    assert messages_in(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and nothing_is_put_back(world)
-    assert world.journal() == BEGUN["journal"]
-    assert not [text for _name, text in world.texts() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
+def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
+    world, found = run_restore({where: Refused("no")}, {"have": INTERRUPTED})
+    assert messages_in(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and assert_not_rolled_back(world)
+    assert world.journal() == INTERRUPTED["journal"]
+    assert not [text for _name, text in world.commands() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
 
-def test_where_there_was_nothing_no_way_back_is_named(restored):
-    begun = {**BEGUN, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
-    _world, found = restored({("program", "fetch"): Refused("no")}, {"have": begun})
+def test_incomplete_restore_without_a_rollback_point_suggests_none(run_restore):
+    begun = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
+    _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": begun})
     assert codes_in(found)[-1] == "RESTORE_INCOMPLETE"
 
 
-# -- what is compared
+# -- Verification
 
 
 @pytest.fixture
-def compared(tmp_path):
-    """Return what compares servers with a backup of 5 keys in database 0, 2 of which expire; '' where they have it."""
-    want, have = usual()
-    world = World(tmp_path, want, have)
+def compare_with_backup(tmp_path):
+    """Return a function that compares the servers with a backup and returns the error, or '' if they match.
 
-    def compare(source=None, had=None, **keys):
+    The backup has 5 keys in database 0, of which 2 expire.
+    """
+    want, have = usual()
+    world = FakeDeployment(tmp_path, want, have)
+
+    def compare(source=None, keyspace=None, **keys):
         restore = restore_apply.Restore(world, None, want, have, None)
         world.source.keys = {0: source or {}}
         world.source.draws = []
-        restore._had = {"db0": {"keys": 5, "expires": 2}} if had is None else had
+        restore._had = {"db0": {"keys": 5, "expires": 2}} if keyspace is None else keyspace
         restore.source = type("Source", (), {"client": world.source})
         for endpoint in world.nodes:
             world.nodes[endpoint].keys = keys.get(world.hosts[endpoint], {0: dict.fromkeys("abcde", "1")})
@@ -699,33 +716,33 @@ def compared(tmp_path):
     return compare
 
 
-def count(number):
+def make_keys(number):
     return {f"key{each}": "1" for each in range(number)}
 
 
 @pytest.mark.parametrize(
     ("keys", "outcome"),
     [
-        ({0: count(5)}, None),
-        ({0: count(4)}, None),
-        # as many as may have expired
-        ({0: count(3)}, None),
-        ({0: count(2)}, [2, 0, 5]),
-        ({0: count(6)}, [6, 0, 5]),
+        ({0: make_keys(5)}, None),
+        ({0: make_keys(4)}, None),
+        # Up to two keys may have expired.
+        ({0: make_keys(3)}, None),
+        ({0: make_keys(2)}, [2, 0, 5]),
+        ({0: make_keys(6)}, [6, 0, 5]),
         ({}, [0, 0, 5]),
-        ({0: count(5), 12: count(1)}, [1, 12, 0]),
-        ({1: count(5)}, [5]),
+        ({0: make_keys(5), 12: make_keys(1)}, [1, 12, 0]),
+        ({1: make_keys(5)}, [5]),
     ],
 )
 @pytest.mark.parametrize("host", ["redis1", "redis3"])
-def test_each_instance_has_the_keys_of_the_backup(compared, host, keys, outcome):
-    found = compared(**{host: keys})
+def test_verifies_the_key_count_of_every_instance(compare_with_backup, host, keys, outcome):
+    found = compare_with_backup(**{host: keys})
     assert found == (Message("RESTORE_KEY_COUNT_MISMATCH", host, outcome) if outcome else "")
 
 
-def test_a_database_whose_keys_all_expire_may_be_empty(compared):
-    assert compared(had={"db0": {"keys": 5, "expires": 0}, "db7": {"keys": 2, "expires": 2}}) == ""
-    assert compared(had={}, redis1={}, redis2={}, redis3={}) == ""
+def test_database_with_only_expiring_keys_may_be_empty_after_restore(compare_with_backup):
+    assert compare_with_backup(keyspace={"db0": {"keys": 5, "expires": 0}, "db7": {"keys": 2, "expires": 2}}) == ""
+    assert compare_with_backup(keyspace={}, redis1={}, redis2={}, redis3={}) == ""
 
 
 @pytest.mark.parametrize(
@@ -734,32 +751,32 @@ def test_a_database_whose_keys_all_expire_may_be_empty(compared):
         ({"a": "1", "b": "1"}, ""),
         ({"a": "1", "b": "2"}, Message("RESTORE_VALUE_MISMATCH", "b", 0)),
         ({"f": "1"}, Message("RESTORE_VALUE_MISMATCH", "f", 0)),
-        # reading it would keep the server busy
+        # Large values are skipped, because reading them would block the server.
         ({"a": "2" * ((1 << 20) + 1)}, ""),
         ({"a": "2" * (1 << 20)}, Message("RESTORE_VALUE_MISMATCH", "a", 0)),
     ],
 )
-def test_values_are_those_of_the_backup(compared, source, outcome):
-    found = compared(source=source)
+def test_verifies_sampled_values_against_the_backup(compare_with_backup, source, outcome):
+    found = compare_with_backup(source=source)
     assert found == outcome
 
 
-def test_a_value_that_has_just_expired_is_no_other_one(compared, monkeypatch):
+def test_value_that_expires_during_verification_is_not_a_mismatch(compare_with_backup, monkeypatch):
     gone = iter(["one", "other", ""])
     monkeypatch.setattr(restore_apply.value, "digest", lambda *_: next(gone))
-    assert compared(source={"a": "1"}) == ""
+    assert compare_with_backup(source={"a": "1"}) == ""
 
 
-def test_values_of_each_database_are_compared(restored):
+def test_verifies_values_in_every_database(run_restore):
     def other(world):
         world.loading = lambda: LOADED_ALL
         for node in world.nodes.values():
             node.keys = {**copy.deepcopy(world.source.keys), 3: {"c": "4"}}
 
-    world, found = restored(before=other)
-    assert found == Message("RESTORE_VALUE_MISMATCH", "c", 3) and nothing_is_put_back(world)
+    world, found = run_restore(before=other)
+    assert found == Message("RESTORE_VALUE_MISMATCH", "c", 3) and assert_not_rolled_back(world)
 
 
-def test_who_was_compared_is_asked_of_its_first_database_again(restored):
-    world, error = restored()
+def test_verification_reselects_database_zero(run_restore):
+    world, error = run_restore()
     assert error is None and (world.nodes[R1].number, world.source.number) == (0, 0)

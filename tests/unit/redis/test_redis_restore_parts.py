@@ -1,4 +1,4 @@
-"""What a restore reads, what it remembers, whom it has work for it, and the server that has loaded the backup."""
+"""Components of a restore: the journal, observation, backup jobs, and the temporary server that loads the backup."""
 
 import io
 import json
@@ -22,10 +22,10 @@ R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1, S2, S3, S4 = (f"192.0.2.1{number} 26379" for number in (1, 2, 3, 4))
 JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
 
-# -- what it remembers
+# -- Journal
 
 
-def test_a_journal_is_read_as_it_was_written_and_forgotten(tmp_path):
+def test_journal_is_written_read_and_deleted(tmp_path):
     assert restore_observe.read(tmp_path) is None
     restore_observe.write(tmp_path, {"snapshot": "0", "way_back": ""})
     restore_observe.write(tmp_path, JOURNAL)
@@ -37,11 +37,11 @@ def test_a_journal_is_read_as_it_was_written_and_forgotten(tmp_path):
         assert restore_observe.read(tmp_path) is None and list(tmp_path.iterdir()) == []
 
 
-# -- what it reads
+# -- Observation
 
 
 class Servers:
-    """Two instances; Sentinels that answer with settings, or an error."""
+    """Two fake instances, and Sentinels that return their settings or raise an error."""
 
     def __init__(self, answers, sentinels=(), own_answers=True):
         nodes = [{"host": f"redis{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2)]
@@ -50,8 +50,8 @@ class Servers:
         own = {"answers": True, "role": "primary", "of": None, "replicas": [R2], "keys": 1, "history": ["a", "b"]}
         other = {**own, "role": "replica", "of": R1, "replicas": []}
         own = own if own_answers else {"answers": False, "why": "nothing answers"}
-        watches = {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}
-        self.view = {"nodes": {R1: own, R2: other}, "sentinels": dict.fromkeys(sentinels, watches)}
+        sentinel_state = {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}
+        self.view = {"nodes": {R1: own, R2: other}, "sentinels": dict.fromkeys(sentinels, sentinel_state)}
 
     def look(self):
         return self.view
@@ -68,11 +68,11 @@ class Servers:
         return answer
 
 
-def test_what_there_is(tmp_path, monkeypatch):
+def test_observes_primary_settings_sentinels_and_journal(tmp_path, monkeypatch):
     monkeypatch.setattr(redis_server, "running", lambda client: client.running)
     restore_observe.write(tmp_path, JOURNAL)
-    silent = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
-    answers = dict(zip((S2, S3, S4), silent))
+    errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
+    answers = dict(zip((S2, S3, S4), errors))
     servers = Servers(
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
@@ -83,31 +83,31 @@ def test_what_there_is(tmp_path, monkeypatch):
     assert found["journal"] == JOURNAL and found["nodes"] is servers.view["nodes"]
 
 
-def test_who_does_not_answer_has_no_settings(tmp_path):
+def test_unreachable_instance_has_no_observed_settings(tmp_path):
     servers = Servers({}, own_answers=False)
     found = restore_observe.observe(servers, R1, str(tmp_path), 0)
     assert (found["settings"], servers.connected, found["patience"], found["journal"]) == ({}, [], {}, None)
 
 
-def test_a_sentinel_may_fail_over_again_when_it_knows_that_the_primary_is_one(monkeypatch):
-    """It would fail over at once from one that was a replica for longer than it now waits."""
-    said = []
+def test_failover_resumes_only_after_sentinel_sees_the_primary_role(monkeypatch):
+    """Otherwise Sentinel would fail over at once: the server was a replica for longer than down-after-milliseconds."""
+    commands = []
 
-    class Seen:
+    class FakeSentinels:
         deployment, reported = {"name": "cache", "me": R1}, ["slave", "slave", "master"]
 
         def sentinel(self, _endpoint, *words):
-            said.append(words[0])
+            commands.append(words[0])
             return ["role-reported", self.reported.pop(0)] if words[0] == "MASTER" else "OK"
 
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    want = {"deployment": Seen.deployment}
-    restore = apply.Restore(Seen(), None, want, {"journal": None}, None)
+    want = {"deployment": FakeSentinels.deployment}
+    restore = apply.Restore(FakeSentinels(), None, want, {"journal": None}, None)
     restore.release({"do": "release", "endpoint": S1, "to": 5000})
-    assert said == ["MASTER", "MASTER", "MASTER", "SET"]
+    assert commands == ["MASTER", "MASTER", "MASTER", "SET"]
 
 
-# -- the programs
+# -- Backup jobs
 
 SECRET = "open-sesame-open"
 SOURCE = {"repository": "s3:https://s3.example.net/x", "repository.password": f"{SECRET}\n"}
@@ -115,7 +115,7 @@ SOURCE = {"repository": "s3:https://s3.example.net/x", "repository.password": f"
 
 @pytest.fixture
 def unit(tmp_path, monkeypatch):
-    """Return a unit that starts: what it reads, what it leaves, and whether systemd takes it for well."""
+    """Return a fake job unit that records its request, writes `found` as its result and raises `failure`."""
 
     class Unit:
         state, found, failure = tmp_path / "state", {"ok": True, "text": "3 backups"}, None
@@ -144,7 +144,7 @@ def unit(tmp_path, monkeypatch):
     return found
 
 
-def test_a_program_gets_its_request_and_returns_its_result(unit):
+def test_backup_job_receives_its_request_and_returns_its_result(unit):
     if os.geteuid() == 0:
         os.chown(unit.state, 12345, 12346)
     owner = unit.state.stat()
@@ -156,17 +156,17 @@ def test_a_program_gets_its_request_and_returns_its_result(unit):
     assert unit.request == {}
 
 
-def test_a_program_that_fails_says_why(unit):
+def test_failed_backup_job_raises_its_error_message(unit):
     unit.found, unit.failure = {"ok": False, "text": "the repository does not answer"}, RuntimeError("systemctl failed")
     with pytest.raises(Refused, match="^the repository does not answer$"):
         unit.programs.run("list")
-    # one that failed and was taken for well
+    # The job failed, but systemctl reported success.
     unit.failure = None
     with pytest.raises(Refused, match="^the repository does not answer$"):
         unit.programs.run("list")
 
 
-def test_who_has_done_its_work_and_does_not_end_has_failed(unit):
+def test_systemctl_timeout_fails_the_job_despite_a_successful_result(unit):
     unit.failure = RuntimeError("systemctl start x failed: Job timed out.")
     with pytest.raises(Refused, match=r"^systemctl start x failed: Job timed out\.$"):
         unit.programs.run("list")
@@ -180,7 +180,7 @@ def test_who_has_done_its_work_and_does_not_end_has_failed(unit):
     ],
 )
 @pytest.mark.parametrize("seconds", [3600, 1.5, 0.5, 0])
-def test_what_an_earlier_run_left_is_not_taken_for_that_of_this_one(unit, failure, outcome, seconds):
+def test_ignores_the_job_result_of_an_earlier_run(unit, failure, outcome, seconds):
     earlier = unit.state / "list.json"
     earlier.write_text(json.dumps({"ok": True, "text": "9 backups", "snapshots": []}), "utf-8")
     os.utime(earlier, (time.time() - seconds,) * 2)
@@ -191,8 +191,8 @@ def test_what_an_earlier_run_left_is_not_taken_for_that_of_this_one(unit, failur
 
 
 @pytest.mark.parametrize("failure", [RuntimeError("Unit x not found."), KeyboardInterrupt(), None])
-def test_a_request_that_nobody_read_does_not_stay(unit, failure):
-    """It may have the secrets of a repository, and the next program would do what it says."""
+def test_unread_job_request_is_deleted(unit, failure):
+    """The request can contain repository secrets, and the next job would execute it."""
     unit.found, unit.failure = None, failure
     with pytest.raises((Refused, KeyboardInterrupt)):
         unit.programs.run("fetch", {"from": "3810fb4c", "source": SOURCE})
@@ -201,19 +201,19 @@ def test_a_request_that_nobody_read_does_not_stay(unit, failure):
 
 
 @pytest.mark.parametrize(
-    ("first", "is_asked_again"),
+    ("first", "is_retried"),
     [
         ({"ok": True, "asked": "that of a module that was killed"}, True),
         ({"ok": False, "asked": "that of a module that was killed"}, True),
-        # by its timer
+        # Started by its timer.
         ({"ok": True, "asked": ""}, True),
-        # it waited too long for another one, and has read nothing
+        # It timed out waiting for another job and read no request.
         ({"ok": False, "asked": ""}, False),
-        # a program of before
+        # An older version of the job, which reports no request ID.
         ({"ok": True}, False),
     ],
 )
-def test_a_unit_that_has_answered_somebody_else_is_asked_again(unit, monkeypatch, first, is_asked_again):
+def test_job_is_started_again_if_it_answered_another_request(unit, monkeypatch, first, is_retried):
     answers = [{"text": "first", **first}, {"ok": True, "text": "second"}]
 
     def start(*words, seconds):
@@ -221,21 +221,21 @@ def test_a_unit_that_has_answered_somebody_else_is_asked_again(unit, monkeypatch
         unit.start(*words)
 
     monkeypatch.setattr(systemd, "do", start)
-    if is_asked_again or first["ok"]:
-        assert unit.programs.run("fetch", {"from": "3810fb4c"})["text"] == ("second" if is_asked_again else "first")
+    if is_retried or first["ok"]:
+        assert unit.programs.run("fetch", {"from": "3810fb4c"})["text"] == ("second" if is_retried else "first")
     else:
         with pytest.raises(Refused, match="^first$"):
             unit.programs.run("fetch", {"from": "3810fb4c"})
 
 
-def test_where_there_are_no_backups_it_is_said_how_they_are_made(tmp_path, unit):
+def test_missing_backup_setup_error_names_the_playbook(tmp_path, unit):
     programs = Programs("cistern-redis-backup-redis", str(tmp_path / "none"))
     with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
         programs.run("list", {"source": SOURCE})
     assert unit.started == [] and not (tmp_path / "none").exists()
 
 
-def test_the_present_data_is_laid_where_the_program_alone_reads_it(tmp_path, unit):
+def test_current_data_is_copied_with_private_permissions(tmp_path, unit):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     unit.programs.copy(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
     folder = unit.state / "copy"
@@ -243,7 +243,7 @@ def test_the_present_data_is_laid_where_the_program_alone_reads_it(tmp_path, uni
     assert (folder.stat().st_mode & 0o777, (folder / "dump.rdb").stat().st_mode & 0o777) == (0o700, 0o600)
 
 
-def test_the_present_data_is_not_copied_where_it_would_fill_the_disk(tmp_path, unit, monkeypatch):
+def test_refuses_to_copy_current_data_without_enough_disk_space(tmp_path, unit, monkeypatch):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     free = [5 + (256 << 20), 4 + (256 << 20)]
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
@@ -253,21 +253,21 @@ def test_the_present_data_is_not_copied_where_it_would_fill_the_disk(tmp_path, u
     assert [file.name for file in (unit.state / "copy").iterdir()] == ["one.rdb"]
 
 
-# -- the server that has loaded the backup
+# -- Temporary server
 
 
-def test_any_word_is_read_by_the_server_as_it_was_written():
+def test_any_bytes_survive_quoting_for_the_temporary_server():
     every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
     texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
     for text in texts:
         line = server._quoted(text)
         assert conf.split_arguments(f"requirepass {line}") == ["requirepass", text]
-        # nothing of it ends the line, or is no ASCII for a locale to stumble over
+        # The line contains no line breaks and does not depend on the locale.
         assert line.isascii() and line.isprintable()
 
 
 @pytest.mark.parametrize(
-    ("key", "keeps", "drops", "out"),
+    ("key", "include", "exclude", "is_removed"),
     [
         (b"a:1", [], [], False),
         (b"a:1", ["a:[^:]+"], [], False),
@@ -276,23 +276,23 @@ def test_any_word_is_read_by_the_server_as_it_was_written():
         (b"b:1", ["a:[^:]+", "b:[^:]+"], [], False),
         (b"a:1", [], ["a:[^:]+"], True),
         (b"a:1:2", [], ["a:[^:]+"], False),
-        # what is named in both is left out
+        # Exclusion takes precedence.
         (b"a:1", ["a:[^:]+"], ["a:1"], True),
         (b"a:2", ["a:[^:]+"], ["a:1"], False),
-        # keys are bytes
+        # Keys are binary.
         (b"a:\n\xff", ["a:.+"], [], False),
         ("a:ü".encode(), ["a:ü"], [], False),
     ],
 )
-def test_which_keys_are_left_out(key, keeps, drops, out):
+def test_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
     source = server.Source.__new__(server.Source)
     source.client = Client({0: [key.decode("utf-8", "surrogateescape")]})
-    source.leave_out(keeps, drops)
-    assert source.client.keys == {0: [] if out else [key.decode("utf-8", "surrogateescape")]}
+    source.leave_out(include, exclude)
+    assert source.client.keys == {0: [] if is_removed else [key.decode("utf-8", "surrogateescape")]}
 
 
 class Client:
-    """A server with {number: keys}, which pages through them by two."""
+    """A fake server with {database: keys}. SCAN returns two keys per call."""
 
     def __init__(self, keys):
         self.keys, self.number, self.done = keys, None, []
@@ -315,33 +315,33 @@ class Client:
 
     @property
     def pages(self):
-        """The keys as they were: a scan goes on where it was."""
+        """The original keys, so that deletions do not shift the SCAN cursor."""
         return self.__dict__.setdefault(f"pages{self.number}", list(self.keys[self.number]))
 
 
-def test_keys_of_every_database_are_left_out():
+def test_filters_keys_in_every_database():
     source = server.Source.__new__(server.Source)
     source.client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
     source.leave_out([], ["a:[^:]+"])
     assert source.client.keys == {0: ["b:1", "c:1"], 12: ["b:2"], 3: ["b:\udcff"]}
-    # what follows asks of the first one
+    # Later commands expect database 0.
     assert source.client.number == 0
 
 
-def test_where_all_is_restored_nobody_looks_at_keys():
+def test_does_not_scan_keys_without_filters():
     source = server.Source.__new__(server.Source)
     source.client = Client({0: ["a"]})
     source.leave_out([], [])
     assert {command for command, *_words in source.client.done} <= {"SELECT"}
 
 
-def test_databases_that_have_keys():
+def test_keyspace_returns_the_key_count_per_database():
     client = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 3, "expires": 1}, "db11": {"keys": 2}})
     assert server.keyspace(client) == {0: 3, 11: 2}
 
 
 class Process:
-    """A server that was begun: what it is started with, and what it reads on its standard input."""
+    """A fake process that records its arguments and standard input."""
 
     def __init__(self, output=""):
         self.stdin, self.stdout, self.ended, self.killed = Pipe(), io.StringIO(output), 1 if output else None, 0
@@ -369,8 +369,8 @@ class Pipe(io.StringIO):
 
 
 @pytest.fixture
-def begun(tmp_path, monkeypatch):
-    """Return what begins a source: (the source, its process)."""
+def start_server(tmp_path, monkeypatch):
+    """Return a function that starts the temporary server. The function's attributes expose the fakes."""
     account = types.SimpleNamespace(pw_uid=os.geteuid(), pw_gid=os.getegid())
     monkeypatch.setattr(server.pwd, "getpwnam", lambda name: account if name == "redis" else None)
     folder = tmp_path / "restore"
@@ -392,52 +392,52 @@ def settings(process):
     return [conf.split_arguments(line) for line in process.stdin.text.splitlines()]
 
 
-def test_the_source_gets_its_settings_and_no_argument(begun):
-    source = begun()
-    assert begun.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
-    assert begun.process.options["user"] == os.geteuid() and begun.process.options["extra_groups"] == []
-    assert begun.client._where["password"] is None and 1024 <= source.port < 65536
-    found = {name: words for name, *words in settings(begun.process)}
+def test_temporary_server_reads_its_configuration_from_stdin(start_server):
+    source = start_server()
+    assert start_server.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
+    assert start_server.process.options["user"] == os.geteuid() and start_server.process.options["extra_groups"] == []
+    assert start_server.client._where["password"] is None and 1024 <= source.port < 65536
+    found = {name: words for name, *words in settings(start_server.process)}
     assert found["bind"] == ["127.0.0.1"] and found["port"] == [str(source.port)] and found["dir"] == [source.folder]
     assert (found["save"], found["appendonly"], found["maxmemory"]) == ([""], ["no"], ["0"])
     assert not {"requirepass", "user", "masterauth"} & set(found)
     source.__exit__()
-    assert begun.process.killed and begun.process.stdout.closed and not begun.folder.exists()
+    assert start_server.process.killed and start_server.process.stdout.closed and not start_server.folder.exists()
 
 
 @pytest.mark.parametrize("user", ["", "replica", "re'plica ü"])
-def test_its_passwords_are_in_no_argument(begun, user):
+def test_temporary_server_password_is_not_in_its_arguments(start_server, user):
     password = 'ge "heim" \\ \udcff'
-    begun((user, password))
-    assert begun.client._where["password"] == password
-    found = settings(begun.process)
+    start_server((user, password))
+    assert start_server.client._where["password"] == password
+    found = settings(start_server.process)
     assert ["requirepass", password] in found
     users = [words for name, *words in found if name == "user"]
-    # no rule that 6.0 does not know
+    # Only rules that Redis 6.0 supports.
     assert users == ([[user, "on", f">{password}", "~*", "+@all"]] if user else [])
-    assert "heim" not in f"{begun.process.words} {begun.process.options}"
+    assert "heim" not in f"{start_server.process.words} {start_server.process.options}"
 
 
-def test_a_source_that_ends_says_why_without_what_is_secret(begun):
+def test_temporary_server_failure_is_reported_without_secrets(start_server):
     line = "requirepass \"geheim\" and user replica on '>geheim'"
     output = (
         f"*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 14\n>>> '{line}'\nwrong number\n"
     )
     with pytest.raises(Failed) as failed:
-        begun(("replica", "geheim"), output)
+        start_server(("replica", "geheim"), output)
     assert failed.value == Message("RESTORE_TEMPORARY_SERVER_FAILED", "Reading the configuration file, at line 14")
     assert str(failed.value).endswith("wrong number") and "geheim" not in str(failed.value)
-    assert begun.process.killed and not begun.folder.exists()
+    assert start_server.process.killed and not start_server.folder.exists()
 
 
-def test_a_source_that_does_not_load_is_ended(begun, monkeypatch):
+def test_temporary_server_is_killed_if_loading_times_out(start_server, monkeypatch):
     monkeypatch.setattr(server, "LOAD_SECONDS", 0.1)
     with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT", 0.1):
-        begun(loading=1)
-    assert begun.process.killed and not begun.folder.exists()
+        start_server(loading=1)
+    assert start_server.process.killed and not start_server.folder.exists()
 
 
-def test_a_source_that_ends_before_it_reads_says_why(begun, monkeypatch):
+def test_reports_temporary_server_that_exits_before_reading_stdin(start_server, monkeypatch):
     monkeypatch.setattr(Pipe, "write", lambda *_: (_ for _ in ()).throw(BrokenPipeError("Broken pipe")))
     with raises(Failed, "RESTORE_TEMPORARY_SERVER_FAILED", "setpriv: failed to execute"):
-        begun(output="setpriv: failed to execute /usr/bin/redis-server\n")
+        start_server(output="setpriv: failed to execute /usr/bin/redis-server\n")

@@ -1,4 +1,4 @@
-"""What is asked of a restore: its module, the filters of its request and of lists, and when two values are the same."""
+"""The redis_restore module, key family filters, the backup list, and value digests."""
 
 import re
 import signal
@@ -22,11 +22,11 @@ R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1 = "192.0.2.11 26379"
 SECRETS = {"password": "geheim-one", "sentinel_password": "geheim-two"}
 
-# -- the module
+# -- Module
 
 
-class Ended(Exception):
-    """The module has ended, with this result."""
+class ModuleExit(Exception):
+    """Raised by the fake exit_json and fail_json, with the module result."""
 
 
 def deployment():
@@ -57,10 +57,10 @@ def observed():
 
 @pytest.fixture
 def module(monkeypatch, tmp_path):
-    """Return what runs the module, and then has what was asked of the programs, and the steps that were taken."""
+    """Return a function that runs the module. It records job requests in `.requests` and applied steps in `.taken`."""
 
     def run(have=None, check=False, programs=None, take=None, **options):
-        run.asked, run.taken, run.signals = [], [], {}
+        run.requests, run.taken, run.signals = [], [], {}
 
         class Programs:
             def __init__(self, unit, state):
@@ -68,7 +68,7 @@ def module(monkeypatch, tmp_path):
                 self.state = state
 
             def run(self, verb, request):
-                run.asked.append((verb, request))
+                run.requests.append((verb, request))
                 if programs:
                     raise programs
                 found = {"id": request.get("from", ""), "at": NOON, "keys": 7}
@@ -96,7 +96,9 @@ def module(monkeypatch, tmp_path):
         params = {
             name: {**given, **options}.get(name, spec.get("default")) for name, spec in redis_restore.SPEC.items()
         }
-        fake = types.SimpleNamespace(params=params, check_mode=check, exit_json=ends(False), fail_json=ends(True))
+        fake = types.SimpleNamespace(
+            params=params, check_mode=check, exit_json=make_exit(False), fail_json=make_exit(True)
+        )
         for name, stand_in in (
             ("Programs", Programs),
             ("Restore", Restore),
@@ -106,7 +108,7 @@ def module(monkeypatch, tmp_path):
             monkeypatch.setattr(redis_restore, name, stand_in)
         monkeypatch.setattr(redis_restore.signal, "signal", run.signals.__setitem__)
         monkeypatch.setattr(redis_restore.os, "umask", lambda _mask: None)
-        with pytest.raises(Ended) as ended:
+        with pytest.raises(ModuleExit) as ended:
             redis_restore.main()
         [result] = ended.value.args
         assert not [secret for secret in SECRETS.values() if secret in str(result)]
@@ -115,35 +117,35 @@ def module(monkeypatch, tmp_path):
     return run
 
 
-def ends(failed):
+def make_exit(failed):
     def end(**result):
-        raise Ended({"failed": failed, **result})
+        raise ModuleExit({"failed": failed, **result})
 
     return end
 
 
-def test_where_no_backup_is_named_they_are_listed(module):
+def test_lists_backups_if_none_is_specified(module):
     source = {"repository": "/srv/other", "repository.password": "geheim"}
     for check in (False, True):
-        # also where no server answers
+        # Listing works even if no server responds.
         result = module(ConnectionError("nothing answers"), check, source=source, series="other")
-        assert module.asked == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
+        assert module.requests == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
         assert (result["failed"], result["changed"], result["steps"], result["acted"]) == (False, False, [], True)
         assert [each["keys"] for each in result["snapshots"]] == [7, 7]
 
 
-def test_where_another_one_is_primary_nothing_is_asked_of_the_repository(module):
+def test_restore_is_skipped_on_hosts_other_than_the_primary(module):
     result = module({"primary": R2}, backup="latest")
-    assert module.asked == [] and module.taken == []
+    assert module.requests == [] and module.taken == []
     assert (result["failed"], result["changed"], result["acted"]) == (False, False, False)
     assert (result["why"], result["way_back"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
     result = module({"primary": None, "settled": False, "why": "a failover is in progress"}, backup="latest")
     assert (result["acted"], result["why"]) == (False, "a failover is in progress")
 
 
-def test_check_mode_tells_the_steps_and_takes_none(module):
+def test_restore_in_check_mode_lists_steps_without_applying_them(module):
     result = module(check=True, backup="3810fb4c", only=["a"])
-    assert module.taken == [] and module.asked == [("list", {"from": "3810fb4c", "source": None})]
+    assert module.taken == [] and module.requests == [("list", {"from": "3810fb4c", "source": None})]
     assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "")
     assert result["steps"] == [
         Message("RESTORE_FETCH", "3810fb4c", 7, "redis1"),
@@ -158,29 +160,29 @@ def test_check_mode_tells_the_steps_and_takes_none(module):
     ]
 
 
-def test_the_steps_are_taken_and_the_way_back_is_told(module):
+def test_restore_applies_steps_and_returns_the_rollback_point(module):
     result = module(backup="latest")
     taken = ["fetch", "hold", "close", "save", "load", "follow", "compare", "open", "release"]
     assert module.taken == taken and result["steps"] == taken
     assert (result["failed"], result["changed"], result["acted"], result["way_back"]) == (False, True, True, "4e00c3e7")
-    assert module.asked == [("list", {"from": "latest", "source": None})]
+    assert module.requests == [("list", {"from": "latest", "source": None})]
 
 
 @pytest.mark.parametrize(
-    ("journal", "backup", "meant"),
+    ("journal", "backup", "resolved"),
     [
         (None, "latest", "latest"),
-        # a backup may have been taken since, of what is half restored
+        # A newer backup may contain the partially restored data.
         ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "latest", "3810fb4c"),
         ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "4e00c3e7", "4e00c3e7"),
         ({"snapshot": "3810fb4c", "way_back": ""}, "2026-11-28 20:15", "2026-11-28 20:15"),
         ({}, "latest", "latest"),
     ],
 )
-def test_a_run_that_goes_on_means_the_backup_that_it_meant(module, journal, backup, meant):
+def test_resumed_restore_resolves_latest_to_the_backup_in_the_journal(module, journal, backup, resolved):
     for check in (False, True):
         module({"journal": journal, "primary": None, "settled": False} if journal else {}, check, backup=backup)
-        assert [request["from"] for _verb, request in module.asked] == [meant]
+        assert [request["from"] for _verb, request in module.requests] == [resolved]
 
 
 @pytest.mark.parametrize(
@@ -194,13 +196,13 @@ def test_a_run_that_goes_on_means_the_backup_that_it_meant(module, journal, back
         ({"have": RedisError("NOPERM")}, Message("RESTORE_FAILED", "NOPERM")),
     ],
 )
-def test_what_is_refused_has_changed_nothing(module, options, outcome):
+def test_refused_restore_reports_no_change(module, options, outcome):
     result = module(**options, backup="latest")
     assert result["failed"] and result["msg"] == outcome and result["steps"] == [] and module.taken == []
     assert not result.get("changed")
 
 
-def test_a_failure_says_what_was_done_until_then(module):
+def test_failed_restore_returns_the_completed_steps(module):
     failed = Failed("gone. redis1 takes no writes")
     result = module(take=failed, backup="latest")
     assert result["failed"] and result["changed"] and result["msg"] == str(failed)
@@ -208,13 +210,13 @@ def test_a_failure_says_what_was_done_until_then(module):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
-def test_a_run_that_is_told_to_end_fails_in_order(module, number):
+def test_termination_signal_raises_restore_interrupted(module, number):
     module(backup="latest")
     with raises(Failed, "RESTORE_INTERRUPTED", number.name):
         module.signals[number](number, None)
 
 
-# -- the filters
+# -- Filters and the backup list
 
 DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online_users": None}
 
@@ -229,11 +231,11 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
         ("-user_online", [], ["user_online:[^:]+"]),
         (" unread_count ,-user_online, ", ["unread_count:[^:]+"], ["user_online:[^:]+"]),
         ("user_online,unread_count", ["user_online:[^:]+", "unread_count:[^:]+"], []),
-        # of the inventory; a point is a point
+        # A family from the inventory; the dot in its key is escaped.
         ("pictures", [r"pictures:[^:]+\.[^:]+"], []),
     ],
 )
-def test_families_are_those_that_are_named(names, only, without):
+def test_converts_family_names_to_include_and_exclude_patterns(names, only, without):
     assert select_families(names, DECLARED) == {"only": only, "without": without, "errors": []}
 
 
@@ -243,29 +245,29 @@ def test_families_are_those_that_are_named(names, only, without):
         ("user_onlin", ["user_onlin", "user_online"]),
         ("-user_onlin", ["user_onlin", "user_online"]),
         ("zzzz", ["zzzz"]),
-        # which the inventory takes away
+        # The inventory removes this family.
         ("online_users", ["online_users"]),
         ("user_profile:*", ["user_profile:*", "user_profile"]),
         ("-", []),
     ],
 )
-def test_a_family_that_is_not_there_is_told(names, error):
+def test_rejects_unknown_key_family(names, error):
     found = select_families(f"unread_count,{names}", DECLARED)
     assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
     assert (found["only"], found["without"]) == (["unread_count:[^:]+"], [])
 
 
-def test_each_wrong_family_is_told():
+def test_reports_every_unknown_key_family():
     assert len(select_families("a1b2,-c3d4", None)["errors"]) == 2
 
 
-def test_a_family_is_restored_by_the_keys_that_it_has():
+def test_family_pattern_matches_only_keys_of_the_family():
     [only] = select_families("pictures", DECLARED)["only"]
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 
 
-def test_the_repository_of_another_deployment_is_handed_over_with_its_secrets():
+def test_source_repository_includes_its_secrets():
     declared = {
         "repository": "sftp:backup@vault.example.net:/srv/cache",
         "password": "open-sesame-open",
@@ -283,13 +285,13 @@ def test_the_repository_of_another_deployment_is_handed_over_with_its_secrets():
     }
 
 
-def test_a_repository_without_a_key_is_handed_over_too():
+def test_source_repository_needs_no_ssh_key():
     found = describe_source({"repository": "/srv/backup", "password": "x", "environment": None})
     assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
     assert found["repository.password"] == "x\n"
 
 
-def test_a_list_has_a_line_for_each_backup():
+def test_backup_list_has_one_line_per_backup():
     taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
     assert format_backups([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
     [line] = format_backups([taken])
@@ -302,11 +304,11 @@ def test_a_list_has_a_line_for_each_backup():
     assert untagged.startswith("3810fb4c  2026-11-28 12:00:00 UTC") and untagged.count("?") == 3
 
 
-# -- when two values are the same
+# -- Value digests
 
 
-def digest(kind, found):
-    """Return the digest of a value of a kind, as a server answers it; an error is raised."""
+def digest(kind, reply):
+    """Return the digest of a key of type `kind` whose read command returns `reply`, or raises it if it is an error."""
 
     def call(command, key, *more):
         assert key == "a"
@@ -314,9 +316,9 @@ def digest(kind, found):
             return kind
         name = kind.decode() if isinstance(kind, bytes) else kind
         assert (command, *more) == value.READS[name]
-        if isinstance(found, Exception):
-            raise found
-        return found
+        if isinstance(reply, Exception):
+            raise reply
+        return reply
 
     return value.digest(call, "a")
 
@@ -324,7 +326,7 @@ def digest(kind, found):
 @pytest.mark.parametrize(
     ("kind", "one", "other", "same"),
     [
-        # a flat list by one client, a mapping by the other
+        # Clients return a hash as a flat list or as a mapping.
         ("hash", {b"a": b"1", b"b": b"2"}, [b"b", b"2", b"a", b"1"], True),
         ("hash", [b"a", b"1", b"b", b"2"], [b"b", b"2", b"a", b"1"], True),
         ("hash", {b"a": b"1", b"b": b"2"}, [b"a", b"2", b"b", b"1"], False),
@@ -344,20 +346,20 @@ def digest(kind, found):
         ("string", "\udcff", "\udcfe", False),
     ],
 )
-def test_two_values_are_the_same_whatever_order_they_are_told_in(kind, one, other, same):
+def test_digest_ignores_order_only_for_unordered_types(kind, one, other, same):
     assert digest(kind, one) and digest(kind, other)
     assert (digest(kind, one) == digest(kind, other)) is same
-    # a client may give bytes for the type, too
+    # A client may return the type as bytes.
     assert digest(kind.encode(), one) == digest(kind, one)
 
 
-def test_values_of_two_types_are_never_the_same():
+def test_digest_differs_between_types():
     found = {digest(kind, [b"a", b"1"]) for kind in ("list", "set", "hash", "zset")}
     assert len(found) == 4 and all(re.fullmatch("[0-9a-f]{32}", each) for each in found)
 
 
 @pytest.mark.parametrize("empty", [b"", ""])
-def test_an_empty_text_is_a_value(empty):
+def test_empty_string_has_a_digest(empty):
     assert digest("string", empty) and digest("string", empty) != digest("string", b" ")
 
 
@@ -365,34 +367,34 @@ def test_an_empty_text_is_a_value(empty):
     ("kind", "found"),
     [
         ("none", None),
-        # of a module
+        # A module type.
         (b"ReJSON-RL", b"{}"),
-        # gone between the two questions
+        # Deleted between TYPE and the read.
         ("string", None),
         *((kind, []) for kind in ("list", "set", "zset", "hash", "stream")),
         ("hash", {}),
         ("set", set()),
-        # another type between them, as either client tells it
+        # The type changed between TYPE and the read; each client raises its own error.
         ("string", RedisError("WRONGTYPE Operation against a key holding the wrong kind of value")),
         (b"hash", redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value")),
     ],
 )
-def test_what_cannot_be_compared_has_no_digest(kind, found):
+def test_missing_or_unsupported_value_has_no_digest(kind, found):
     assert digest(kind, found) == ""
 
 
 @pytest.mark.parametrize("error", [RedisError("NOPERM"), ConnectionError("gone"), redis.TimeoutError("timed out")])
-def test_a_server_that_fails_is_no_value(error):
+def test_digest_propagates_server_errors(error):
     with pytest.raises(type(error)):
         digest("string", error)
 
 
 @pytest.mark.parametrize("key", ["ü\udcff", b"\xff\x00"])
-def test_a_key_may_be_any_bytes(key):
-    asked = []
+def test_digest_accepts_binary_keys(key):
+    names_read = []
 
     def call(command, name, *_more):
-        asked.append(name)
+        names_read.append(name)
         return "string" if command == "TYPE" else b"1"
 
-    assert value.digest(call, key) == digest("string", b"1") and asked == [key, key]
+    assert value.digest(call, key) == digest("string", b"1") and names_read == [key, key]

@@ -1,9 +1,8 @@
-"""How a backup is restored into a cluster: each file of cases/redis/restore_shards is one case of the plan; then how
-its users are kept from writing, and where its keys go.
+"""Restoring into a cluster: planning, blocking writes, and routing keys to their nodes.
 
-A case changes `usual`, two shards of two instances, on the machine of feed1: `want` and `have` are laid over it, what
-is `gone` is not there. `steps`, `refused` and `idle` (the reason why this host skips the restore) are message codes
-with their values. f1 is the endpoint of feed1.
+Each file in cases/redis/restore_shards is one planning case. `want` and `have` override usual(): two shards of two
+instances, observed from feed1. The value `gone` removes a key. `steps`, `refused` and `idle` (the reason why this host
+skips the restore) are message codes with their values. f1 is the endpoint of feed1.
 """
 
 import copy
@@ -68,7 +67,7 @@ def usual():
 
 
 def merged(base, change):
-    """A mapping is laid over a mapping; anything else replaces, and what is gone is not there."""
+    """Merge mappings recursively. Other values are replaced, and the value "gone" removes a key."""
     change = ENDPOINTS.get(change, change) if isinstance(change, str) else change
     if not isinstance(base, dict) or not isinstance(change, dict):
         return change
@@ -77,18 +76,20 @@ def merged(base, change):
 
 
 @CASES.each
-def test_plan(path):
+def test_cluster_restore_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
-    why = idle(want["me"], have, HOSTS)
+    skip_reason = idle(want["me"], have, HOSTS)
     if "idle" in case:
-        assert why == (messages.Message(*case["idle"]) if case["idle"] else "")
+        assert skip_reason == (messages.Message(*case["idle"]) if case["idle"] else "")
     elif "refused" in case:
         with messages.raises(Refused, *case["refused"]):
             plan(want, have)
     else:
-        assert [describe(step, want) for step in plan(want, have)] == messages.expected(case["steps"]) and not why
+        assert [describe(step, want) for step in plan(want, have)] == messages.expected(
+            case["steps"]
+        ) and not skip_reason
     assert (want, have) == untouched
 
 
@@ -98,32 +99,32 @@ def test_send_step_mentions_key_filters():
     assert describe(step, {**want, "without": ["session:.*"]}) != describe(step, want)
 
 
-def test_there_are_cases():
+def test_cluster_restore_case_files_exist():
     assert len(CASES) >= 10
 
 
-def test_each_node_has_room_for_the_keys_that_it_gets():
+def test_refuses_shard_backup_that_exceeds_the_maxmemory_of_its_node():
     want, have = usual()
     size = 100 << 20
     have["nodes"][F1]["maxmemory"] = size
     fits(want, have, [size, 9 * size])
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
         fits(want, have, [size + (1 << 20), 0])
-    # a backup of one server has keys for all of them
+    # The backup of a single server is spread across all shards.
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
         fits({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
 
 
-# -- users
+# -- Blocking writes
 
 
 class Nodes:
-    """Servers that remember what they are told; `gone` do not answer."""
+    """Fake servers that record commands. The endpoints in `gone` are unreachable."""
 
     passwords = ("secret",)
 
     def __init__(self, gone=()):
-        self.hosts, self.gone, self.told = HOSTS, gone, []
+        self.hosts, self.gone, self.commands = HOSTS, gone, []
         self.users = ["user default on #a1 ~* &* +@all", "user app on #b2 ~app:* -@all +get +set (~x +@write)"]
 
     def command(self, endpoint, *words):
@@ -131,42 +132,42 @@ class Nodes:
             raise ConnectionError("it is gone")
         if words == ("ACL", "LIST"):
             return self.users
-        self.told.append((endpoint, " ".join(map(str, words))))
+        self.commands.append((endpoint, " ".join(map(str, words))))
         return "OK"
 
 
-def test_users_get_back_the_rights_that_they_had():
+def test_blocking_writes_and_reopening_restores_the_original_acl_rules():
     nodes = Nodes()
     assert not users.closed(nodes, F1)
-    door = users.Door(nodes, {F1: users.present(nodes, F1)})
-    door.close()
-    assert [words for _endpoint, words in nodes.told] == [
-        f"ACL SETUSER cistern-restore reset on >{door.password} ~* +@write +select +ping",
+    write_gate = users.Door(nodes, {F1: users.present(nodes, F1)})
+    write_gate.close()
+    assert [words for _endpoint, words in nodes.commands] == [
+        f"ACL SETUSER cistern-restore reset on >{write_gate.password} ~* +@write +select +ping",
         "ACL SETUSER default -@write",
         "ACL SETUSER app clearselectors -@write",
     ]
-    nodes.told.clear()
-    assert door.open() == []
-    assert [words for _endpoint, words in nodes.told] == [
+    nodes.commands.clear()
+    assert write_gate.open() == []
+    assert [words for _endpoint, words in nodes.commands] == [
         "ACL SETUSER default reset on #a1 ~* &* +@all",
         "ACL SETUSER app reset on #b2 ~app:* -@all +get +set (~x +@write)",
         "ACL DELUSER cistern-restore",
     ]
 
 
-def test_a_node_that_is_gone_keeps_nobody_else_closed():
+def test_unreachable_node_does_not_prevent_reopening_the_others():
     nodes = Nodes(gone=[F2])
-    door = users.Door(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
-    assert door.open() == [F2] and {endpoint for endpoint, _words in nodes.told} == {F1, F3, F4}
+    write_gate = users.Door(nodes, {endpoint: {"default": ["on"]} for endpoint in HOSTS})
+    assert write_gate.open() == [F2] and {endpoint for endpoint, _words in nodes.commands} == {F1, F3, F4}
     nodes.users.append("user cistern-restore on")
     assert users.closed(nodes, F1) and "cistern-restore" not in users.present(nodes, F1)
 
 
-# -- keys
+# -- Routing keys
 
 
 class Source:
-    """A server with these keys, whose batches the nodes take; `refuse` are the complaints of the first ones."""
+    """A fake temporary server with these keys. `refuse` has the errors of the first MIGRATE calls."""
 
     def __init__(self, keys, refuse=()):
         self.keys, self.refuse, self.sent = keys, list(refuse), []
@@ -184,10 +185,10 @@ class Source:
 @pytest.fixture
 def sender(monkeypatch):
     nodes = Nodes()
-    nodes.asked = 0
+    nodes.observations = 0
 
     def observe():
-        nodes.asked += 1
+        nodes.observations += 1
         return usual()[1]
 
     nodes.observe = observe
@@ -195,7 +196,7 @@ def sender(monkeypatch):
     return restore_send.Sender(nodes, "x")
 
 
-def test_each_key_goes_to_the_node_of_its_slot(sender):
+def test_sends_each_key_to_the_owner_of_its_slot(sender):
     keys = [f"key:{number}" for number in range(50)] + ["a{tag}", "b{tag}", "\udcff\udcfe"]
     source = Source(keys)
     assert sender.send(source, ["0-16383"]) == len(keys)
@@ -206,19 +207,19 @@ def test_each_key_goes_to_the_node_of_its_slot(sender):
         assert all((slot < 8192) == first for slot in slots)
 
 
-def test_keys_of_other_slots_are_not_sent(sender):
-    """A copy may have some of a slot that had gone to another shard, whose copy has its keys."""
+def test_skips_keys_outside_the_slots_of_the_shard_backup(sender):
+    """A shard's backup can contain keys of a slot that had already migrated to another shard."""
     source = Source(["key:1", "key:2", "key:3"])
     slot = redis_slots.of_key(b"key:2")
     assert sender.send(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [["key:2"]]
 
 
-def test_who_serves_a_slot_is_looked_up_again_where_that_has_changed(sender):
+def test_refreshes_slot_ownership_after_moved(sender):
     source = Source(["key:1"], refuse=["Target instance replied with error: MOVED 5 192.0.2.12:6379"])
-    assert sender.send(source, ["0-16383"]) == 1 and len(source.sent) == 1 and sender.nodes.asked == 2
+    assert sender.send(source, ["0-16383"]) == 1 and len(source.sent) == 1 and sender.nodes.observations == 2
 
 
-def test_a_node_that_takes_nothing_ends_the_restore(sender, monkeypatch):
+def test_restore_fails_if_a_node_keeps_rejecting_keys(sender, monkeypatch):
     monkeypatch.setattr(restore_send, "AWAY_SECONDS", -1)
     with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
         sender.send(Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"])

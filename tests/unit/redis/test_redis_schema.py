@@ -1,4 +1,4 @@
-"""What the schema says of directives, told once more from the servers' sources: what a run and a refusal depend on."""
+"""Checks the directive schema against facts taken independently from the Redis and Valkey sources."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
@@ -8,9 +8,9 @@ from messages import Message
 
 SCHEMA = redis_schema.load()
 
-# IMMUTABLE_CONFIG in src/config.c, and lines that CONFIG SET does not know.
+# IMMUTABLE_CONFIG in src/config.c, and directives that CONFIG SET does not support.
 CPU_LISTS = ["aof-rewrite-cpulist", "bgsave-cpulist", "bio-cpulist", "server-cpulist"]
-AT_START = [
+IMMUTABLE = [
     *["aclfile", "always-show-logo", "aof_rewrite_cpulist", "appendfilename", "bgsave_cpulist", "bio_cpulist"],
     *["cluster-config-file", "cluster-enabled", "daemonize", "databases", "include", "io-threads"],
     *["loadmodule", "logfile", "pidfile", "rdbchecksum", "rename-command", "replicaof", "server_cpulist", "slaveof"],
@@ -28,15 +28,15 @@ SINCE_7_0 = [
 @pytest.mark.parametrize(
     ("version", "names"),
     [
-        ("6.0", [*AT_START, UP_TO_7_4, "bind", "port", "tls-port"]),
-        ("6.2", [*AT_START, UP_TO_7_4, *SINCE_6_2]),
-        ("7.0", [*AT_START, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0]),
-        ("7.4", [*AT_START, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS]),
-        ("8.0", [*AT_START, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS]),
-        ("valkey 8.0", [*AT_START, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS, "unixsocketgroup"]),
+        ("6.0", [*IMMUTABLE, UP_TO_7_4, "bind", "port", "tls-port"]),
+        ("6.2", [*IMMUTABLE, UP_TO_7_4, *SINCE_6_2]),
+        ("7.0", [*IMMUTABLE, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0]),
+        ("7.4", [*IMMUTABLE, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS]),
+        ("8.0", [*IMMUTABLE, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS]),
+        ("valkey 8.0", [*IMMUTABLE, UP_TO_7_4, *SINCE_6_2, *SINCE_7_0, *CPU_LISTS, "unixsocketgroup"]),
     ],
 )
-def test_what_only_a_start_can_change(version, names):
+def test_schema_lists_the_directives_that_need_a_restart(version, names):
     found = {name for name in SCHEMA if is_known(name, version) and not redis.is_live(name, SCHEMA, version)}
     assert found == {*names}
 
@@ -47,7 +47,7 @@ def is_known(name, version):
     return not any(code_of(one.message) in unsupported for one in found)
 
 
-# The least and the most that a server takes, where it is not what the type can hold.
+# Minimum and maximum, where they are narrower than the range of the type.
 BOUNDS = {
     "active-defrag-cycle-max": (1, 99),
     "active-defrag-cycle-min": (1, 99),
@@ -82,7 +82,7 @@ BOUNDS = {
     "socket-mark-id": (0, 4294967295),
     "tls-port": (0, 65535),
 }
-# Texts by their bytes: a name of a file has to fit into a folder, a socket into sockaddr_un.
+# String lengths in bytes, limited by the maximum file name length and by sockaddr_un.
 LENGTHS = {
     "appenddirname": (1, 255),
     "appendfilename": (1, 200),
@@ -94,27 +94,29 @@ LENGTHS = {
 }
 
 
-def takes(name, value):
+def is_accepted(name, value):
     version = "valkey 8.0" if SCHEMA[name].get("valkey") == "only" else "8.0.2"
     return redis.problems({name: value}, SCHEMA, version, together=False) == []
 
 
 @pytest.mark.parametrize("name", BOUNDS)
-def test_a_number_has_bounds(name):
-    least, most = BOUNDS[name]
-    assert takes(name, least) and not takes(name, least - 1)
-    assert most is None or (takes(name, most) and not takes(name, most + 1))
+def test_enforces_bounds_of_numeric_directives(name):
+    minimum, maximum = BOUNDS[name]
+    assert is_accepted(name, minimum) and not is_accepted(name, minimum - 1)
+    assert maximum is None or (is_accepted(name, maximum) and not is_accepted(name, maximum + 1))
 
 
 @pytest.mark.parametrize("name", LENGTHS)
-def test_a_text_has_bounds(name):
-    least, most = LENGTHS[name]
+def test_enforces_length_of_string_directives(name):
+    minimum, maximum = LENGTHS[name]
     start = "/" if SCHEMA[name]["type"] == "path" else "x"
-    assert takes(name, start[:least]) and (takes(name, "") is not bool(least))
-    assert most is None or (takes(name, start + (most - 1) * "x") and not takes(name, start + most * "x"))
+    assert is_accepted(name, start[:minimum]) and (is_accepted(name, "") is not bool(minimum))
+    assert maximum is None or (
+        is_accepted(name, start + (maximum - 1) * "x") and not is_accepted(name, start + maximum * "x")
+    )
 
 
-def test_where_no_bounds_are_named_there_are_none():
+def test_schema_has_no_untested_bounds():
     others = {"bind", "oom-score-adj-values", "requirepass"}
     named = {name for name, line in SCHEMA.items() if {"min", "max"} & set(line)}
     assert named == {*BOUNDS, *LENGTHS, *others}
@@ -143,14 +145,14 @@ def test_where_no_bounds_are_named_there_are_none():
         (["tls-auth-clients"], "no, yes, optional"),
     ],
 )
-def test_a_choice_has_these_words(names, words):
+def test_schema_lists_the_choices_of_enum_directives(names, words):
     for name in names:
         [found] = redis.problems({name: "other"}, SCHEMA, "8.0", together=False)
         assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
         assert redis.entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
-def test_a_log_level_came_with_7_2():
+def test_loglevel_nothing_is_rejected_before_7_2():
     [found] = redis.problems({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
@@ -173,11 +175,11 @@ def test_a_log_level_came_with_7_2():
         ("syslog-facility", "local0"),
     ],
 )
-def test_a_word_that_counts_where_the_file_is_silent(name, text):
+def test_schema_has_the_defaults_of_string_directives(name, text):
     assert redis.default(name, SCHEMA, "8.0") == text
 
 
-def test_secrets_are_known():
+def test_schema_marks_secret_directives():
     assert {name for name in SCHEMA if redis.is_secret(name, SCHEMA)} == {
         "masterauth",
         "primaryauth",
@@ -189,17 +191,17 @@ def test_secrets_are_known():
     }
 
 
-def test_valkey_knows_what_the_redis_from_which_it_stems_does_not():
-    """Names of Redis 7.4 that Valkey 8 has brought by itself, and names of its own."""
+def test_schema_lists_the_directives_that_valkey_added():
+    """Valkey 8 forked from Redis 7.2. It has some directives of Redis 7.4 and some of its own."""
     both = {*CPU_LISTS, "hide-user-data-from-log", "max-new-connections-per-cycle", "max-new-tls-connections-per-cycle"}
     own = {
         *["availability-zone", "cluster-announce-client-ipv4", "cluster-announce-client-ipv6", "cluster-blacklist-ttl"],
         *["cluster-slot-stats-enabled", "dual-channel-replication-enabled", "events-per-io-thread"],
         *["extended-redis-compatibility", "prefetch-batch-max-size", "primaryauth", "primaryuser", "unixsocketgroup"],
     }
-    of_valkey = {name for name in SCHEMA if is_known(name, "valkey 8.0")}
-    assert of_valkey - {name for name in SCHEMA if is_known(name, "7.2")} == both | own
-    assert of_valkey - {name for name in SCHEMA if is_known(name, "7.4")} == own
+    valkey_names = {name for name in SCHEMA if is_known(name, "valkey 8.0")}
+    assert valkey_names - {name for name in SCHEMA if is_known(name, "7.2")} == both | own
+    assert valkey_names - {name for name in SCHEMA if is_known(name, "7.4")} == own
 
 
 @pytest.mark.parametrize(
@@ -213,10 +215,10 @@ def test_valkey_knows_what_the_redis_from_which_it_stems_does_not():
         ("user", ["a on", "b off"]),
     ],
 )
-def test_a_list_is_a_line_for_each(name, values):
+def test_repeatable_directive_renders_one_line_per_item(name, values):
     assert redis.to_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
 
 
-def test_what_a_server_reads_in_its_file_alone():
-    of_6, of_7 = ({name for name in SCHEMA if redis.entry(name, SCHEMA, of).get("file_only")} for of in ("6.2", "7.0"))
-    assert of_7 == {"include", "loadmodule", "rename-command", "user"} and of_6 == {*of_7, "cluster-config-file"}
+def test_schema_lists_file_only_directives():
+    in_6, in_7 = ({name for name in SCHEMA if redis.entry(name, SCHEMA, of).get("file_only")} for of in ("6.2", "7.0"))
+    assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

@@ -58,7 +58,7 @@ def usual():
         "hooks": {"notification-script": "", "client-reconfig-script": ""},
         "deployments": [{**CACHE, "quorum": 2, "auth_pass": "open", "settings": OPTIONS}],
     }
-    says = conf.read(CONTENT)
+    parsed = conf.read(CONTENT)
     have = {
         "files": {
             file["path"]: {**file, "kind": "file", "mtime": 300, "text": "x"},
@@ -71,8 +71,8 @@ def usual():
         "first": False,
         "version": "7.0.15",
         "running_version": "7.0.15",
-        "settings": says["settings"],
-        "own": {**conf.OWN_DEFAULTS, **says["own"]},
+        "settings": parsed["settings"],
+        "own": {**conf.OWN_DEFAULTS, **parsed["own"]},
         "monitors": {"cache": {**conf.DEFAULTS, **OPTIONS, "quorum": "2", "auth-pass": "open", "flags": "master"}},
         "passwords": [HASH],
         "passwords_on_disk": [HASH],
@@ -94,12 +94,12 @@ def usual():
     return want, have
 
 
-def test_there_are_cases():
+def test_sentinel_case_files_exist():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan(path):
+def test_sentinel_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -135,7 +135,7 @@ def test_announces_new_tls_port_only_after_restart():
     assert [describe(step) for step in plan(want, have)] == [restart]
 
 
-# -- the file
+# -- sentinel.conf
 
 REWRITTEN = r"""# Written by Cistern
 bind 127.0.0.1 10.0.0.1
@@ -160,12 +160,12 @@ sentinel current-epoch 3
 """.replace("NEW", HASH).replace("OLD", conf.digest("o\\ld"))
 
 
-def test_who_moves_to_tls_has_the_doors_of_all_in_its_file():
-    """What it had learnt of replicas that moved before it is no second replica."""
-    there = [{"address": f"10.0.0.{n}", "port": 7379, "other": f"10.0.0.{n} 6379"} for n in (1, 2)]
-    beside = [{"address": "10.0.0.3", "port": 27379, "other": "10.0.0.3 26379"}]
+def test_tls_migration_rewrites_the_ports_of_all_known_peers():
+    """A replica that Sentinel already knows under its TLS port must not be listed twice."""
+    nodes = [{"address": f"10.0.0.{n}", "port": 7379, "other": f"10.0.0.{n} 6379"} for n in (1, 2)]
+    sentinels = [{"address": "10.0.0.3", "port": 27379, "other": "10.0.0.3 26379"}]
     twice = REWRITTEN + "sentinel known-replica cache 10.0.0.1 7379\nsentinel failover-timeout cache 86400000\n"
-    text = conf.edited(twice, CONTENT, [{**CACHE, "nodes": there, "sentinels": beside, "settings": OPTIONS}], {})
+    text = conf.edited(twice, CONTENT, [{**CACHE, "nodes": nodes, "sentinels": sentinels, "settings": OPTIONS}], {})
     known = [
         line for line in text.splitlines() if any(word in line for word in (" monitor ", "known-", "epoch", "failover"))
     ]
@@ -179,18 +179,18 @@ def test_who_moves_to_tls_has_the_doors_of_all_in_its_file():
     ]
 
 
-def test_a_rewritten_file_is_read():
-    says = conf.read(REWRITTEN)
-    assert says["own"]["sentinel-pass"] == "o\\ld" and says["own"]["announce-ip"] == "10.0.0.1"
-    assert says["passwords"] == [HASH, conf.digest("o\\ld")]
-    assert says["monitors"]["cache"]["auth-pass"] == "a\\b#c"
-    assert says["monitors"]["cache"]["parallel-syncs"] == "1" and says["monitors"]["cache"]["quorum"] == "2"
+def test_parses_sentinel_conf_after_config_rewrite():
+    parsed = conf.read(REWRITTEN)
+    assert parsed["own"]["sentinel-pass"] == "o\\ld" and parsed["own"]["announce-ip"] == "10.0.0.1"
+    assert parsed["passwords"] == [HASH, conf.digest("o\\ld")]
+    assert parsed["monitors"]["cache"]["auth-pass"] == "a\\b#c"
+    assert parsed["monitors"]["cache"]["parallel-syncs"] == "1" and parsed["monitors"]["cache"]["quorum"] == "2"
     assert conf.read("requirepass x\n")["passwords"] == [conf.digest("x")]
     assert conf.read("user default on >x\n")["passwords"] == [conf.digest("x")]
     assert conf.read("SENTINEL resolve-hostnames yes\n")["own"] == {"resolve-hostnames": "yes"}
 
 
-def test_an_edit_keeps_what_sentinel_knows():
+def test_editing_sentinel_conf_keeps_the_discovered_state():
     hooks = {"notification-script": "/n", "client-reconfig-script": ""}
     text = conf.edited(REWRITTEN, CONTENT, [CACHE], hooks)
     assert text.startswith(CONTENT)
@@ -198,12 +198,12 @@ def test_an_edit_keeps_what_sentinel_knows():
     assert len(kept) == 5 and set(kept) <= set(text.splitlines())
     assert "user other on nopass" in text and "user default" not in text and "o\\ld" not in text
     assert "notification-script cache /n\n" in text and "gone" not in text
-    # what 6.0 reads line by line: a monitor before what is said of it
+    # Redis 6.0 requires the monitor line before the monitor's options.
     assert text.index("sentinel monitor cache") < text.index("notification-script")
     assert conf.edited(text, CONTENT, [CACHE], hooks) == text
 
 
-def test_the_first_file_has_monitors_and_is_read_back():
+def test_initial_sentinel_conf_contains_its_monitors():
     monitor = {
         "name": "cache",
         "address": "10.0.0.2",
@@ -225,25 +225,27 @@ def test_the_first_file_has_monitors_and_is_read_back():
     }
 
 
-def test_a_password_goes_out_of_the_log_and_nothing_else_does(tmp_path):
+def test_masks_only_the_auth_pass_in_the_sentinel_log(tmp_path):
     log = tmp_path / "sentinel.log"
     before = "* +set master cache 10.0.0.1 6379 auth-pass n.w\n"
     log.write_text(before, encoding="utf-8")
     with log.open("a", encoding="utf-8") as server:
         server.write("# +set master cache 10.0.0.1 6379 auth-pass n.w\n# +set master cache 10.0.0.1 6379 quorum n.w\n")
     redis_sentinel_apply.hide(str(log), len(before), "n.w")
-    told = log.read_text(encoding="utf-8")[len(before) :]
-    assert told == before.replace("n.w", "***").replace("* +", "# +") + "# +set master cache 10.0.0.1 6379 quorum n.w\n"
+    logged = log.read_text(encoding="utf-8")[len(before) :]
+    assert (
+        logged == before.replace("n.w", "***").replace("* +", "# +") + "# +set master cache 10.0.0.1 6379 quorum n.w\n"
+    )
 
 
-def test_an_old_version_is_spared_what_it_does_not_know():
+def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
     assert conf.known_to(CONTENT, "7.0.15") == CONTENT
     old = conf.known_to(CONTENT, "6.0.16")
     assert "sentinel announce-ip" in old and "sentinel-pass" not in old and "hostnames" not in old
 
 
 @pytest.mark.parametrize(
-    ("listens", "version", "written"),
+    ("bind", "version", "written"),
     [
         ("127.0.0.1 10.0.0.1", "6.0.16", "10.0.0.1 127.0.0.1"),
         ("127.0.0.1 10.0.0.1", "6.2.14", "10.0.0.1 127.0.0.1"),
@@ -253,28 +255,28 @@ def test_an_old_version_is_spared_what_it_does_not_know():
         ("localhost 10.0.0.9 10.0.0.1", "6.0.16", "10.0.0.1 10.0.0.9 localhost"),
     ],
 )
-def test_an_old_version_calls_from_the_address_at_which_it_is_known(listens, version, written):
-    text = conf.known_to(CONTENT.replace("127.0.0.1 10.0.0.1", listens), version)
+def test_binds_the_announced_address_first_before_redis_7(bind, version, written):
+    text = conf.known_to(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
     assert conf.read(text)["settings"]["bind"] == written.split()
 
 
-def test_secrets_are_masked():
+def test_masks_secrets_in_sentinel_conf():
     shown = conf.masked(REWRITTEN)
     assert "o\\ld" not in shown and "o\\\\ld" not in shown and "a\\b#c" not in shown and HASH not in shown
     assert "sentinel auth-pass cache (hidden)" in shown and "sentinel monitor cache 10.0.0.2 6379 2" in shown
 
 
 @pytest.mark.parametrize("password", ["a b", 'a"b', "a'b", "", "a\tb"])
-def test_passwords_that_do_not_survive_a_rewrite(password):
+def test_rejects_passwords_that_sentinel_would_rewrite_without_quotes(password):
     assert not conf.unquoted(password)
 
 
 @pytest.mark.parametrize("password", ["a\\b", "#a", "ä$%{}", "a;b"])
-def test_passwords_that_survive_a_rewrite(password):
+def test_accepts_passwords_that_need_no_quotes(password):
     assert conf.unquoted(password)
 
 
-def test_a_setting_is_shown_as_it_is_and_as_it_will_be_and_a_secret_as_none():
+def test_sentinel_setting_diff_shows_old_and_new_values_without_secrets():
     want, have = usual()
     step = {"do": "set", "name": "cache", "have": {"quorum": "1"}, "want": {"quorum": "2", "auth-pass": "sesame"}}
     [found] = diffs([step, {"do": "forget"}], want, have)
@@ -284,19 +286,19 @@ def test_a_setting_is_shown_as_it_is_and_as_it_will_be_and_a_secret_as_none():
     assert found["after_header"] == "sentinel"
 
 
-def test_what_differs_of_its_file_is_shown_without_passwords():
+def test_sentinel_conf_diff_masks_passwords():
     want, have = usual()
     have["files"][want["conf"]["path"]]["text"] = have["text"] = REWRITTEN
     for do in ("edit", "restart"):
         [found] = diffs([{"do": do, "path": want["conf"]["path"]}], want, have)
         assert (found["before_header"], found["before"]) == (want["conf"]["path"], conf.masked(REWRITTEN))
         assert found["after"] == conf.masked(conf.edited(REWRITTEN, CONTENT, want["deployments"], want["hooks"]))
-    # as it will be: nothing to show
+    # No diff once the file is up to date.
     have["text"] = conf.edited(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
     assert diffs([{"do": "restart"}], want, have) == []
 
 
-def test_the_first_file_is_shown_with_its_monitors():
+def test_initial_sentinel_conf_diff_includes_monitors():
     want, have = usual()
     have = {**have, "text": None, "files": {**have["files"], want["conf"]["path"]: None}}
     [step] = [
@@ -309,7 +311,7 @@ def test_the_first_file_is_shown_with_its_monitors():
     assert "sesame" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
 
 
-def test_other_files_are_shown_as_they_are_and_as_they_will_be():
+def test_diff_shows_other_written_and_removed_files():
     want, have = usual()
     path = "/etc/x.d/cistern.conf"
     want["files"][0]["content"] = "new"
@@ -320,7 +322,7 @@ def test_other_files_are_shown_as_they_are_and_as_they_will_be():
     assert (found["before"], found["after"]) == ("gone", "")
 
 
-def test_a_restart_that_waits_is_told_with_its_reasons():
+def test_pending_sentinel_restart_lists_its_reasons():
     why = [
         {"name": "port", "have": "26380", "want": "26379"},
         {"name": "sentinel-pass", "have": "old", "want": "new"},
@@ -344,11 +346,11 @@ def test_a_restart_that_waits_is_told_with_its_reasons():
         ("6.2.0", True, True, True),
         ("7.0.15", True, False, False),
         ("8.0.2", True, False, False),
-        # none is installed yet: what comes is new enough
+        # Not installed yet: assume a recent version.
         ("", True, False, False),
     ],
 )
-def test_what_a_version_can(version, live, calls_from_bind, logs_passwords):
+def test_sentinel_capabilities_depend_on_the_version(version, live, calls_from_bind, logs_passwords):
     found = (conf.live(version), conf.calls_from_bind(version), conf.logs_passwords(version))
     assert found == (live, calls_from_bind, logs_passwords)
 
@@ -364,19 +366,19 @@ def test_what_a_version_can(version, live, calls_from_bind, logs_passwords):
         ("requirepass s3cret", "requirepass (hidden)"),
     ],
 )
-def test_a_line_with_a_password_is_shown_without_it(line, shown):
+def test_masks_only_sentinel_lines_that_contain_a_password(line, shown):
     assert conf.masked(f"port 1\n{line}\n") == f"port 1\n{shown}\n"
 
 
-def test_a_line_that_is_cut_off_or_broken_says_what_it_can():
-    says = conf.read(
+def test_parses_truncated_or_malformed_sentinel_conf_lines():
+    parsed = conf.read(
         "sentinel\nsentinel monitor cache 10.0.0.2\nsentinel auth-pass cache\nsentinel quorum other 2\n"
         'requirepass a"b\nuser other on >x\nsentinel known-replica gone 10.0.0.9 6379\n'
     )
-    # the broken quote is read word by word, and a monitor is one only with all that makes it
-    assert says["settings"] == {"sentinel": [], "requirepass": ['a"b'], "user": ["other", "on", ">x"]}
-    assert says["passwords"] == [conf.digest('a"b')] and says["own"] == {}
-    assert says["monitors"] == {
+    # A line with an unclosed quote is split on whitespace. An incomplete monitor line yields no address or port.
+    assert parsed["settings"] == {"sentinel": [], "requirepass": ['a"b'], "user": ["other", "on", ">x"]}
+    assert parsed["passwords"] == [conf.digest('a"b')] and parsed["own"] == {}
+    assert parsed["monitors"] == {
         "cache": {**conf.DEFAULTS, "monitor": "10.0.0.2"},
         "other": {**conf.DEFAULTS, "quorum": "2"},
     }
@@ -384,7 +386,7 @@ def test_a_line_that_is_cut_off_or_broken_says_what_it_can():
     assert conf.read("user default on nopass\nrequirepass x\n")["passwords"] == []
 
 
-def test_an_edit_leaves_the_hooks_of_others():
+def test_editing_sentinel_conf_keeps_scripts_of_unmanaged_monitors():
     text = (
         "sentinel monitor cache 10.0.0.2 6379 2\nsentinel monitor mine 10.0.0.3 6379 2\n"
         "sentinel notification-script mine /mine\nsentinel client-reconfig-script cache /old\n"
@@ -396,7 +398,7 @@ def test_an_edit_leaves_the_hooks_of_others():
     )
 
 
-def test_the_lines_of_a_monitor_are_those_that_say_something():
+def test_monitor_lines_omit_empty_scripts():
     monitor = {"name": "cache", "address": "10.0.0.2", "port": "6379", "quorum": 2, "set": {"auth-pass": "p"}}
     assert conf.monitor_lines(monitor, {"notification-script": "", "client-reconfig-script": "/c"}) == [
         "sentinel monitor cache 10.0.0.2 6379 2",
@@ -416,10 +418,10 @@ def test_the_lines_of_a_monitor_are_those_that_say_something():
         ("port", ["26379"], ["26379"], "7.0.15", True),
     ],
 )
-def test_when_a_setting_is_what_it_should_be(name, wanted, found, version, same):
+def test_only_bind_order_is_ignored_and_only_from_redis_7(name, wanted, found, version, same):
     assert conf.same(name, wanted, found, version) is same
 
 
-def test_where_the_log_goes():
+def test_reads_the_log_path_from_sentinel_conf():
     assert conf.log_file(CONTENT) == "/var/log/redis/redis-sentinel.log"
     assert conf.log_file("port 1\n") == conf.log_file('logfile ""\n') == ""

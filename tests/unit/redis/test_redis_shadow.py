@@ -1,4 +1,4 @@
-"""What a shadow of the server is asked beside the meaning of a file."""
+"""The version reported by the temporary server that validates a configuration."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -18,13 +18,13 @@ class Server:
 @pytest.mark.parametrize(
     ("answer", "version"),
     [
-        # Valkey's program says 8.1.1 of itself, its server this
+        # Valkey's binary prints 8.1.1, but INFO reports this redis_version.
         ({"redis_version": "7.2.4", "valkey_version": "8.1.1"}, "7.2.4"),
-        # the file on disk renames INFO
+        # The configuration renames INFO.
         (redis_server.RedisError("ERR unknown command 'INFO'"), "8.1.1"),
     ],
 )
-def test_the_installed_version_is_the_one_that_clients_are_told(answer, version, tmp_path, monkeypatch):
+def test_installed_version_comes_from_info_with_the_binary_as_fallback(answer, version, tmp_path, monkeypatch):
     binary = tmp_path / "redis-server"
     binary.write_text("#!/bin/sh\necho Valkey server v=8.1.1 sha=0\n", encoding="utf-8")
     binary.chmod(0o755)

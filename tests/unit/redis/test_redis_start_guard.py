@@ -57,7 +57,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("situation", "expected"), CASES.values(), ids=CASES)
-def test_decision(situation, expected):
+def test_start_guard_decides_from_local_data_and_peers(situation, expected):
     decision = decide(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
 
@@ -73,7 +73,7 @@ def test_decision(situation, expected):
         (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
     ],
 )
-def test_compares_stopped_members(first, second, primary_of_second, confirmed, codes):
+def test_refuses_to_start_stopped_members_with_conflicting_data(first, second, primary_of_second, confirmed, codes):
     observed = {
         host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
         for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
@@ -81,7 +81,7 @@ def test_compares_stopped_members(first, second, primary_of_second, confirmed, c
     assert codes_in(find_refusals({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed)) == codes
 
 
-def test_override_applies_once_and_expires(tmp_path, monkeypatch):
+def test_start_guard_override_applies_once_and_expires(tmp_path, monkeypatch):
     monkeypatch.setattr(state, "DIRECTORY", str(tmp_path))
     (tmp_path / "unit.override").touch()
     assert [state.take_request("unit") for _ in range(2)] == [state.OVERRIDE, None]

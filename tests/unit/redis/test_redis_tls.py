@@ -1,4 +1,4 @@
-"""How far a run brings TLS, from what the servers and Sentinels of deployments have reported."""
+"""The staged TLS rollout: the stage that a run reaches, given the observed servers and Sentinels."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -17,19 +17,19 @@ def instance(name, deployment="cache", tls="required", found=None, mode="sentine
     return Instance(name, (name, 22), values, {}, {}, {}, tls_found=found, **more)
 
 
-def after_a_run(*members, watching=None):
+def next_stages(*members, sentinel_hosts=None):
     by_name = {}
     for each in members:
         by_name.setdefault(each.values["redis_deployment"], []).append(each)
-    found = levels(by_name, {name: watching or [] for name in by_name})
-    after_a_run.said = [*on_the_way(by_name, {name: {"tls": each} for name, each in found.items()})]
+    found = levels(by_name, {name: sentinel_hosts or [] for name in by_name})
+    next_stages.warnings = [*on_the_way(by_name, {name: {"tls": each} for name, each in found.items()})]
     return found
 
 
 @pytest.mark.parametrize(
     "target, found, reached",
     [
-        # new ones start as declared
+        # New instances start at the declared stage.
         ("required", ["", ""], "required"),
         ("required", ["off", "off"], "both"),
         ("required", ["both", "both"], "linked"),
@@ -39,33 +39,33 @@ def after_a_run(*members, watching=None):
         ("off", ["required", "required"], "linked"),
         ("off", ["linked", "linked"], "both"),
         ("off", ["both", "both"], "off"),
-        # what a run that was killed has left, is finished
+        # The stage of an interrupted run is completed first.
         ("required", ["off", "both"], "both"),
         ("required", ["both", "linked"], "linked"),
         ("off", ["both", "linked"], "both"),
-        # one that joins
+        # A new member joins.
         ("required", ["linked", ""], "required"),
-        # one that nobody has asked may be a step behind
+        # A member that was not observed may be one stage behind.
         ("required", ["both", None], "both"),
         ("off", ["required", None], "required"),
         ("required", ["off", None], "both"),
         ("required", [None, None], "required"),
     ],
 )
-def test_each_run_takes_one_step(target, found, reached):
+def test_tls_rollout_advances_one_stage_per_run(target, found, reached):
     members = [instance(f"redis{number}", tls=target, found=each) for number, each in enumerate(found)]
-    assert after_a_run(*members) == {"cache": reached}
+    assert next_stages(*members) == {"cache": reached}
 
 
 @pytest.mark.parametrize("target, found, reached", [("required", "both", "required"), ("off", "required", "linked")])
-def test_a_server_of_its_own_has_no_links_to_move(target, found, reached):
-    """Its settings do not tell `linked` from `both`."""
-    assert after_a_run(instance("redis1", tls=target, found=found, mode="standalone")) == {"cache": reached}
+def test_standalone_server_skips_the_replication_stage_when_enabling_tls(target, found, reached):
+    """Without replication, the stages `linked` and `both` have the same settings."""
+    assert next_stages(instance("redis1", tls=target, found=found, mode="standalone")) == {"cache": reached}
 
 
-def test_no_further_step_while_the_last_one_has_not_come_true():
+def test_tls_rollout_pauses_until_all_replicas_are_connected():
     members = [instance("redis1", found="linked"), instance("redis2", found="linked", follows=False)]
-    assert after_a_run(*members) == {"cache": "linked"}
+    assert next_stages(*members) == {"cache": "linked"}
 
 
 @pytest.mark.parametrize(
@@ -74,26 +74,26 @@ def test_no_further_step_while_the_last_one_has_not_come_true():
         ({"tls": True, "watches": ["cache"]}, "required"),
         ({"tls": True, "watches": []}, "linked"),
         ({"tls": False, "watches": ["cache"]}, "linked"),
-        # nobody knows it
+        # The Sentinel was not observed.
         ({}, "required"),
     ],
 )
-def test_no_further_step_while_a_sentinel_does_not_watch(sentinel, reached):
+def test_tls_rollout_pauses_until_sentinel_monitors_over_tls(sentinel, reached):
     one = instance("redis1", found="linked", sentinel=sentinel)
-    assert after_a_run(one, watching=[one]) == {"cache": reached}
+    assert next_stages(one, sentinel_hosts=[one]) == {"cache": reached}
 
 
-def test_the_plain_port_stays_open_for_who_still_comes_by_it():
+def test_plaintext_port_stays_open_while_clients_use_it():
     one = instance("redis1", found="linked", plain=["192.0.2.7"])
-    assert after_a_run(one, instance("redis2", found="linked")) == {"cache": "linked"}
-    assert after_a_run.said == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
+    assert next_stages(one, instance("redis2", found="linked")) == {"cache": "linked"}
+    assert next_stages.warnings == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
 
 
-def test_those_with_a_common_sentinel_go_together_as_far_as_it_speaks_tls():
+def test_deployments_that_share_a_sentinel_roll_out_tls_together():
     def both(first, second, found):
         one = instance("redis1", tls=first, found=found[0])
         two = instance("redis2", "sessions", tls=second, found=found[1])
-        return after_a_run(one, two, watching=[one])
+        return next_stages(one, two, sentinel_hosts=[one])
 
     assert both("required", "required", ["both", "off"]) == {"cache": "both", "sessions": "both"}
     assert both("both", "off", ["off", "off"]) == {"cache": "both", "sessions": "off"}
@@ -101,14 +101,14 @@ def test_those_with_a_common_sentinel_go_together_as_far_as_it_speaks_tls():
     assert both("off", "both", ["linked", "linked"]) == {"cache": "both", "sessions": "both"}
 
 
-def test_tls_with_a_certificate_of_somebody_else_is_not_introduced_by_the_toolkit():
+def test_tls_with_an_unmanaged_certificate_counts_as_off():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
     assert level(settings) == "off"
     assert level({**settings, "tls-cert-file": f"{trust.FOLDER}/cache/redis.crt"}) == "required"
 
 
-def test_the_loopback_of_one_machine_is_not_that_of_another(tmp_path, monkeypatch):
-    """The file of each deployment is the same on all machines; two of them may use a port on different ones."""
+def test_loopback_endpoint_selects_the_ca_of_the_local_deployment(tmp_path, monkeypatch):
+    """The endpoints file is the same on all machines, and two deployments can use one port on different machines."""
     monkeypatch.setattr(trust, "FOLDER", str(tmp_path))
     for name, lines in {"cart": ["127.0.0.1 7379 192.0.2.3"], "queue": ["127.0.0.1 7379 127.0.0.1"]}.items():
         (tmp_path / name).mkdir()
@@ -117,7 +117,7 @@ def test_the_loopback_of_one_machine_is_not_that_of_another(tmp_path, monkeypatc
     assert trust.authorities("127.0.0.1", 7380) == ""
 
 
-def test_a_firewall_is_told_before_links_move(monkeypatch):
+def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch):
     closed = {("192.0.2.2", "7379")}
     monkeypatch.setattr(doors, "_lets_in", lambda address, port: (address, str(port)) not in closed)
     nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
@@ -126,44 +126,48 @@ def test_a_firewall_is_told_before_links_move(monkeypatch):
     assert doors.closed_to(want, {"running": running}) == [
         Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)
     ]
-    # they have moved, or are not to
+    # Replication already uses TLS, or is not going to.
     assert doors.closed_to(want, {"running": {**running, "tls-replication": "yes"}}) == []
     assert doors.closed_to({**want, "port": 6379}, {"running": running}) == []
 
 
 @pytest.mark.parametrize(
-    "shows, demands, asked",
+    "has_certificates, requires_certificates, auth_clients",
     [
-        # nobody has reported yet
+        # No host has been observed yet.
         ([None, None], [False, False], "yes"),
         ([True, True], [False, False], "yes"),
         ([True, False], [False, False], "optional"),
-        # one that was not asked may have none
+        # A host that was not observed may have no certificate.
         ([True, None], [False, False], "optional"),
         ([False, None], [True, False], "yes"),
     ],
 )
-def test_clients_are_asked_for_a_certificate_when_every_machine_has_one(shows, demands, asked):
+def test_requires_client_certificates_only_when_every_machine_has_one(
+    has_certificates, requires_certificates, auth_clients
+):
     members = [
-        instance(f"redis{number}", found="required", shows=has, demands=demand)
-        for number, (has, demand) in enumerate(zip(shows, demands, strict=True))
+        instance(f"redis{number}", found="required", shows=has_certificate, demands=requires_certificate)
+        for number, (has_certificate, requires_certificate) in enumerate(
+            zip(has_certificates, requires_certificates, strict=True)
+        )
     ]
     for member in members:
         member.values["redis_tls_clients"] = "both"
-    assert clients(members) == asked
+    assert clients(members) == auth_clients
     members[0].values["redis_tls_clients"] = "password"
     assert clients(members) == "no"
 
 
-def test_the_file_that_a_package_brings_says_nothing_of_a_deployment():
-    """Else it would be one that speaks plain text, and begin its way to TLS there."""
+def test_tls_stage_ignores_the_default_conf_file_of_the_package():
+    """Otherwise a new instance would count as plaintext and go through the staged rollout."""
     want, settings = {"conf": {"path": "redis.conf"}}, {"port": "6379"}
     for text, found in (("# Written by Cistern\nport 6379\n", settings), ("port 6379\n", None)):
         assert drift._left_by_a_run(want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}) == found
 
 
-def test_a_run_is_told_of_certificates_that_are_due_where_nothing_answers(monkeypatch, tmp_path):
-    """It may be for them that nobody gets in: what programs show had ended, and no run made another."""
+def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch, tmp_path):
+    """An expired client certificate can be the reason why the server is unreachable, so it must still be renewed."""
 
     def refuses(*_arguments):
         raise Refused("nothing answers")
@@ -181,7 +185,7 @@ def test_a_run_is_told_of_certificates_that_are_due_where_nothing_answers(monkey
     assert "certificate" not in drift.drift({**want, "certificate": None})
 
 
-def test_programs_of_a_machine_show_what_was_made_for_its_instance_or_its_sentinel():
+def test_services_use_the_client_certificate_of_the_local_instance_or_sentinel():
     def declared(name, tls, clients, nodes):
         sentinels = [{"host": "redis1"}, {"host": "witness"}]
         return {"name": name, "tls": tls, "clients": clients, "nodes": [{"host": nodes}], "sentinels": sentinels}
@@ -191,7 +195,7 @@ def test_programs_of_a_machine_show_what_was_made_for_its_instance_or_its_sentin
         "first": declared("first", "required", "no", "redis1"),
         "second": declared("second", "required", "yes", "redis2"),
     }
-    # a Sentinel has one for the first deployment with TLS that it watches
+    # A Sentinel has a certificate for the first TLS deployment that it monitors.
     expected = {"redis0": "", "redis1": "first", "redis2": "second", "witness": "first", "db1": ""}
     for host, name in expected.items():
         assert shown(host, found) == (f"/etc/ssl/cistern-redis/{name}/client" if name else "")

@@ -1,4 +1,4 @@
-"""What is asked of the others of a deployment, and what is made of their answers."""
+"""Observing the members and Sentinels of a deployment, and determining its primary."""
 
 import types
 from unittest.mock import ANY
@@ -20,7 +20,7 @@ def flat(answer):
 
 
 class Sentinel:
-    """Answers as the client gives it: a list of names and values."""
+    """A fake Sentinel. Replies are flat lists of names and values, as the client returns them."""
 
     def __init__(self, answers):
         self.answers = answers
@@ -32,7 +32,7 @@ class Sentinel:
         return answer
 
 
-def test_the_answer_of_a_sentinel_is_understood(monkeypatch):
+def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     sentinel = Sentinel({"MASTER": flat(monitor("o_down,master")), "REPLICAS": [flat(monitor("slave"))]})
     monkeypatch.setattr(redis_server, "reach", lambda *_words, **_more: sentinel)
     state = topology.observe_sentinel(NODE, "cache", [])
@@ -40,14 +40,14 @@ def test_the_answer_of_a_sentinel_is_understood(monkeypatch):
     assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
 
 
-def test_a_sentinel_that_does_not_watch_answers_all_the_same(monkeypatch):
+def test_sentinel_without_the_monitor_counts_as_reachable(monkeypatch):
     sentinel = Sentinel({"MASTER": redis_server.RedisError("No such master")})
     monkeypatch.setattr(redis_server, "reach", lambda *_words, **_more: sentinel)
     state = topology.observe_sentinel(NODE, "cache", [])
     assert state == {"answers": True, "primary": None, "flags": [], "replicas": []}
 
 
-def test_a_sentinel_that_is_not_reached_says_why(monkeypatch):
+def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
     def reach(*_words, **_more):
         raise OSError("No route to host")
 
@@ -56,27 +56,27 @@ def test_a_sentinel_that_is_not_reached_says_why(monkeypatch):
     assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
 
 
-def test_the_others_are_asked_over_the_net_and_the_own_instance_is_not(monkeypatch):
+def test_queries_peers_but_not_the_local_instance(monkeypatch):
     addresses = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
     nodes = [{"host": address, "address": address, "port": 6379} for address in addresses]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     monkeypatch.setattr(topology, "observe_node", lambda node, _passwords: {"answers": True, "why": node["address"]})
-    silent = {"answers": False, "why": ANY}
+    unreachable = {"answers": False, "why": ANY}
     others = {
         "10.0.0.2 6379": {"answers": True, "why": "10.0.0.2"},
         "10.0.0.3 6379": {"answers": True, "why": "10.0.0.3"},
     }
-    assert topology.view(deployment, [], "")["nodes"] == {"10.0.0.1 6379": silent, **others}
+    assert topology.view(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
 
 
-def test_the_answer_of_an_instance_is_understood(monkeypatch):
-    said = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
-    client = types.SimpleNamespace(info=lambda: said)
+def test_observed_node_state_comes_from_info(monkeypatch):
+    info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
+    client = types.SimpleNamespace(info=lambda: info)
     monkeypatch.setattr(redis_server, "reach", lambda *_words: client)
-    assert topology.observe_node(NODE, []) == topology.node_state(said)
+    assert topology.observe_node(NODE, []) == topology.node_state(info)
 
 
-def test_an_instance_that_is_not_reached_says_why(monkeypatch):
+def test_unreachable_instance_reports_the_connection_error(monkeypatch):
     def reach(*_words):
         raise OSError("No route to host")
 
@@ -84,14 +84,14 @@ def test_an_instance_that_is_not_reached_says_why(monkeypatch):
     assert topology.observe_node(NODE, []) == {"answers": False, "why": "No route to host"}
 
 
-def test_the_own_instance_is_as_it_was_found(monkeypatch):
+def test_topology_uses_the_given_state_of_the_local_instance(monkeypatch):
     nodes = [{"host": "a", "address": "10.0.0.1", "port": 6379}]
     deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
     own = {"answers": True, "role": "primary"}
     assert topology.view(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
 
 
-def test_who_is_no_instance_asks_them_all_and_a_sentinel_may_still_have_their_password(monkeypatch):
+def test_non_member_queries_all_nodes_and_tries_server_passwords_on_sentinels(monkeypatch):
     node = {"host": "a", "address": "10.0.0.1", "port": 6379}
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
     monkeypatch.setattr(topology, "observe_node", lambda _node, passwords: {"asked with": passwords})
@@ -102,12 +102,12 @@ def test_who_is_no_instance_asks_them_all_and_a_sentinel_may_still_have_their_pa
     }
 
 
-# -- what INFO says
+# -- Parsing INFO
 
 
-def test_a_primary_that_says_little_is_alone_and_empty():
-    said = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
-    assert topology.node_state(said) == {
+def test_node_state_has_defaults_for_missing_info_fields():
+    info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
+    assert topology.node_state(info) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
@@ -130,8 +130,8 @@ def test_a_primary_that_says_little_is_alone_and_empty():
     }
 
 
-def test_a_replica_says_whom_it_follows_and_how_far_it_is():
-    said = {
+def test_node_state_of_a_replica_has_its_primary_and_offset():
+    info = {
         "redis_version": "7.0.15",
         "run_id": "abc",
         "role": "slave",
@@ -152,7 +152,7 @@ def test_a_replica_says_whom_it_follows_and_how_far_it_is():
         "db12": {"keys": 4},
         "dbsize": 99,
     }
-    assert topology.node_state(said) == {
+    assert topology.node_state(info) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
@@ -175,7 +175,7 @@ def test_a_replica_says_whom_it_follows_and_how_far_it_is():
     }
 
 
-# -- who is primary
+# -- Determining the primary
 
 A, B, C = (f"10.0.0.{number} 6379" for number in (1, 2, 3))
 DEPLOYMENT = {
@@ -193,17 +193,17 @@ def replica(of, **more):
     return {**primary(), "role": "replica", "of": of, "history": ["one", "zero"], **more}
 
 
-SILENT = {"answers": False, "why": "no route"}
+UNREACHABLE = {"answers": False, "why": "no route"}
 
 
-def decided(nodes, *says, flags=()):
-    """Return the decision where `says` are the primaries that Sentinels name, None of one that watches nothing."""
-    sentinels = {f"10.0.0.{n} 26379": {"primary": each, "flags": ["master", *flags]} for n, each in enumerate(says)}
+def decided(nodes, *reported, flags=()):
+    """Return the decision. `reported` has each Sentinel's primary, or None if it does not monitor the deployment."""
+    sentinels = {f"10.0.0.{n} 26379": {"primary": each, "flags": ["master", *flags]} for n, each in enumerate(reported)}
     return tuple(topology.decide(DEPLOYMENT, {"nodes": nodes, "sentinels": sentinels}))
 
 
 @pytest.mark.parametrize(
-    ("nodes", "says", "decision"),
+    ("nodes", "reported", "decision"),
     [
         ({A: replica(B), B: primary()}, [B, B], (B, True, topology.NAMED_BY_SENTINELS, B)),
         ({A: replica(B), B: primary()}, [None, B, None], (B, True, topology.NAMED_BY_SENTINELS, B)),
@@ -219,23 +219,23 @@ def decided(nodes, *says, flags=()):
         ),
         ({A: primary(), B: replica(A)}, [B], (None, False, Message("SENTINEL_PROMOTION_PENDING", "cache", "b"), None)),
         (
-            {A: SILENT, B: replica(A)},
+            {A: UNREACHABLE, B: replica(A)},
             [A],
             (None, False, Message("SENTINEL_FAILOVER_PENDING", "a", "cache", "no route"), A),
         ),
     ],
 )
-def test_the_sentinels_say_who_is_primary(nodes, says, decision):
-    assert decided(nodes, *says) == decision
+def test_sentinels_determine_the_primary(nodes, reported, decision):
+    assert decided(nodes, *reported) == decision
 
 
-def test_during_a_failover_nobody_is():
+def test_primary_is_undetermined_during_a_failover():
     found = decided({A: primary()}, A, flags=["failover_in_progress"])
     assert found == (None, False, Message("SENTINEL_FAILOVER_IN_PROGRESS", "cache"), None)
 
 
 @pytest.mark.parametrize(
-    ("nodes", "endpoint", "settled", "why"),
+    ("nodes", "endpoint", "settled", "reason"),
     [
         ({A: primary(), B: primary(replicas=[C])}, B, True, topology.HAS_REPLICAS),
         ({A: primary(keys=9), B: primary(), C: replica(B)}, B, True, topology.HAS_REPLICAS),
@@ -245,43 +245,43 @@ def test_during_a_failover_nobody_is():
             False,
             Message("REDIS_MULTIPLE_PRIMARIES", "cache", ["a", "b"]),
         ),
-        # the primary is gone
-        ({A: SILENT, B: replica(A), C: replica(A)}, A, True, topology.AWAITED_BY_REPLICAS),
+        # The primary is down.
+        ({A: UNREACHABLE, B: replica(A), C: replica(A)}, A, True, topology.AWAITED_BY_REPLICAS),
         ({A: replica("10.0.0.8 6379"), B: replica("10.0.0.9 6379")}, None, True, topology.AWAITED_BY_REPLICAS),
-        ({A: SILENT, B: SILENT, C: replica(B)}, B, True, topology.AWAITED_BY_REPLICAS),
-        # some wait for one and some for another
+        ({A: UNREACHABLE, B: UNREACHABLE, C: replica(B)}, B, True, topology.AWAITED_BY_REPLICAS),
+        # The replicas point to different primaries.
         ({A: replica(B), B: replica(A)}, None, True, topology.AWAITED_BY_REPLICAS),
-        # one that has their data was promoted in its place
-        ({A: SILENT, B: replica(A), C: primary(history=["two", "one"])}, C, True, topology.PROMOTED),
-        ({A: SILENT, B: replica(A), C: primary(history=["zero", "-"])}, A, True, topology.AWAITED_BY_REPLICAS),
+        # A node with the replicas' history was promoted.
+        ({A: UNREACHABLE, B: replica(A), C: primary(history=["two", "one"])}, C, True, topology.PROMOTED),
+        ({A: UNREACHABLE, B: replica(A), C: primary(history=["zero", "-"])}, A, True, topology.AWAITED_BY_REPLICAS),
         (
             {A: primary(history=["two", "one"]), B: replica("10.0.0.9 6379"), C: primary(history=["three", "one"])},
             None,
             True,
             topology.AWAITED_BY_REPLICAS,
         ),
-        # each for itself
+        # No replication yet.
         ({A: primary(), B: primary(keys=1), C: primary()}, B, True, topology.ONLY_ONE_WITH_KEYS),
         ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, topology.FIRST_DAY),
-        ({A: SILENT, B: primary(), C: primary()}, A, True, topology.FIRST_DAY),
+        ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, topology.FIRST_DAY),
     ],
 )
-def test_without_sentinels_the_servers_do(nodes, endpoint, settled, why):
-    assert decided(nodes) == decided(nodes, None) == (endpoint, settled, why, None)
+def test_replication_state_determines_the_primary_without_sentinels(nodes, endpoint, settled, reason):
+    assert decided(nodes) == decided(nodes, None) == (endpoint, settled, reason, None)
 
 
-# -- what is not in line
+# -- Replicas out of sync
 
-WELL = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
+IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
 
 
 @pytest.mark.parametrize(
-    ("of_b", "says"),
+    ("replica_state", "problems"),
     [
         ({}, []),
         ({"offset": 5000000 - 1048576}, []),
         ({"offset": 5000000 - 1048577}, [Message("REDIS_REPLICA_LAGGING", ["b", "a"], 1048577)]),
-        (SILENT, [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
+        (UNREACHABLE, [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
         ({"loading": True}, [Message("REDIS_REPLICA_LOADING", "b")]),
         ({"syncs": True, "link": False}, [Message("REDIS_REPLICA_LOADING", "b")]),
         ({"role": "primary", "of": None}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
@@ -289,55 +289,55 @@ WELL = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
         ({"link": False}, [Message("REDIS_REPLICA_LINK_DOWN", ["b", "a"])]),
     ],
 )
-def test_what_keeps_a_replica_from_being_in_line(of_b, says):
-    nodes = {A: primary(**WELL), B: {**replica(A, **WELL), **of_b}}
-    assert topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, A) == says
+def test_reports_why_a_replica_is_out_of_sync(replica_state, problems):
+    nodes = {A: primary(**IN_SYNC), B: {**replica(A, **IN_SYNC), **replica_state}}
+    assert topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, A) == problems
 
 
 @pytest.mark.parametrize(
-    ("nodes", "who", "host"),
-    [({A: SILENT}, A, "a"), ({A: replica(B)}, A, "a"), ({}, "10.0.0.9 6379", "10.0.0.9 6379"), ({}, None, None)],
+    ("nodes", "primary_endpoint", "host"),
+    [({A: UNREACHABLE}, A, "a"), ({A: replica(B)}, A, "a"), ({}, "10.0.0.9 6379", "10.0.0.9 6379"), ({}, None, None)],
 )
-def test_nobody_is_in_line_behind_a_primary_that_does_not_answer(nodes, who, host):
-    found = topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, who)
+def test_sync_check_reports_an_unavailable_primary(nodes, primary_endpoint, host):
+    found = topology.out_of_sync(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
     assert found == [Message("REDIS_PRIMARY_UNAVAILABLE", host)]
 
 
-# -- looking until it is so
+# -- Polling
 
 
 @pytest.fixture
 def clock(monkeypatch):
-    """A clock that goes on as somebody sleeps."""
-    told = [0.0]
-    monkeypatch.setattr(topology.time, "monotonic", lambda: told[0])
-    monkeypatch.setattr(topology.time, "sleep", lambda seconds: told.__setitem__(0, told[0] + seconds))
-    return told
+    """A fake clock that advances only on sleep()."""
+    now = [0.0]
+    monkeypatch.setattr(topology.time, "monotonic", lambda: now[0])
+    monkeypatch.setattr(topology.time, "sleep", lambda seconds: now.__setitem__(0, now[0] + seconds))
+    return now
 
 
 UNSETTLED = {"nodes": {A: primary(replicas=[C]), B: primary(replicas=[C])}, "sentinels": {}}
-SETTLED = {"nodes": {A: primary(**WELL), B: replica(A, **WELL)}, "sentinels": {}}
+SETTLED = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC)}, "sentinels": {}}
 
 
-def test_a_decision_is_waited_for(clock):
-    looks = [UNSETTLED, UNSETTLED, SETTLED]
-    seen, decision = topology.settle(lambda: looks.pop(0), DEPLOYMENT)
-    assert (seen, decision.primary, looks) == (SETTLED, A, [])
+def test_polls_until_the_primary_is_determined(clock):
+    observations = [UNSETTLED, UNSETTLED, SETTLED]
+    seen, decision = topology.settle(lambda: observations.pop(0), DEPLOYMENT)
+    assert (seen, decision.primary, observations) == (SETTLED, A, [])
 
 
-def test_a_decision_is_waited_for_half_a_minute(clock):
+def test_stops_waiting_for_a_primary_after_30_seconds(clock):
     seen, decision = topology.settle(lambda: UNSETTLED, DEPLOYMENT)
     assert seen is UNSETTLED and not decision.settled and 30 <= clock[0] < 31
 
 
-def test_all_are_waited_for_until_they_are_in_line(clock):
-    looks = [{"nodes": {A: SILENT}}, SETTLED]
-    topology.wait_in_sync(lambda: looks.pop(0), DEPLOYMENT, A, 5)
-    assert looks == []
+def test_polls_until_all_replicas_are_in_sync(clock):
+    observations = [{"nodes": {A: UNREACHABLE}}, SETTLED]
+    topology.wait_in_sync(lambda: observations.pop(0), DEPLOYMENT, A, 5)
+    assert observations == []
 
 
-def test_who_is_not_in_line_in_time_is_told(clock):
-    late = {"nodes": {A: primary(**WELL), B: replica(A, **WELL) | {"link": False}, C: SILENT}}
+def test_sync_timeout_names_each_replica_that_is_out_of_sync(clock):
+    late = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC) | {"link": False}, C: UNREACHABLE}}
     with raises(
         TimeoutError, "REDIS_SYNC_TIMEOUT", 5, ["REDIS_REPLICA_LINK_DOWN", "b", "REDIS_REPLICA_UNREACHABLE", "c"]
     ):

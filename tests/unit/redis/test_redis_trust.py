@@ -1,4 +1,4 @@
-"""Whom runs and programs take for a server. A stand-in shows certificates, and keeps what it is sent."""
+"""Verification of server certificates by modules and services, against a fake TLS server that records its input."""
 
 import contextlib
 import os
@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import local_cl
 
 OURS, PUBLIC = certificates.Authority.unknown(), certificates.Authority.unknown("a CA that the machine trusts")
 PASSWORD = "throw-away"
-# the redis-py of hosts knows no other way
+# The older redis-py on hosts supports only these arguments.
 pytestmark = pytest.mark.filterwarnings("ignore:.*lib_name and lib_version will be removed")
 
 
@@ -32,47 +32,50 @@ class Listener(socketserver.BaseRequestHandler):
 
 @pytest.fixture(autouse=True, params=[0, ssl.VERIFY_X509_STRICT], ids=["Python 3.11", "Python 3.13"])
 def machine(request, tmp_path, monkeypatch):
-    """It trusts a CA for everything. A newer Python is strict, and no CA here says what its key is for."""
+    """Add a public CA to the system trust store, and emulate the verification flags of each Python version.
+
+    Python 3.13 verifies strictly, and the test CAs have no keyUsage extension.
+    """
     usual = ssl.create_default_context
 
-    def of_this_python(**options):
+    def create_context(**options):
         context = usual(**options)
         context.verify_flags = context.verify_flags & ~ssl.VERIFY_X509_STRICT | request.param
         return context
 
-    monkeypatch.setattr(ssl, "create_default_context", of_this_python)
+    monkeypatch.setattr(ssl, "create_default_context", create_context)
     (tmp_path / "public.crt").write_text(PUBLIC.pem())
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "public.crt"))
 
 
 @pytest.fixture
 def server(tmp_path, monkeypatch):
-    """The one of a deployment on this machine; `shows()` gives it a certificate that ends in so many hours."""
+    """A fake server of a local deployment. `present_certificate()` gives it a certificate that expires in `hours`."""
 
-    def shows(authority, address="192.0.2.1", hours=1):
+    def present_certificate(authority, address="192.0.2.1", hours=1):
         times = {"since": -2 * certificates.HOUR, "until": hours * certificates.HOUR}
-        pair = authority.certificate_for(found.ca.with_name("shown"), "redis1", address=address, **times)
-        found.context.load_cert_chain(pair["sslcert"], pair["sslkey"])
+        pair = authority.certificate_for(listener.ca.with_name("shown"), "redis1", address=address, **times)
+        listener.context.load_cert_chain(pair["sslcert"], pair["sslkey"])
 
     monkeypatch.setattr(trust, "FOLDER", str(tmp_path))
-    # a newer redis-py tries again for some seconds
+    # Skip the retry delays of newer redis-py versions.
     monkeypatch.setattr("redis.retry.sleep", lambda _seconds: None)
-    with socketserver.TCPServer(("127.0.0.1", 0), Listener) as found:
-        found.port, found.ca = found.server_address[1], tmp_path / "cache" / trust.AUTHORITIES
-        found.ca.parent.mkdir()
-        found.ca.write_text(OURS.pem())
-        found.ca.with_name(trust.ENDPOINTS).write_text(f"127.0.0.1 {found.port}\n")
-        found.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        found.context.load_verify_locations(found.ca)
-        found.context.verify_mode = ssl.CERT_OPTIONAL
-        found.shows, found.received, found.callers = shows, b"", []
-        threading.Thread(target=found.serve_forever, args=[0.01]).start()
-        yield found
-        found.shutdown()
+    with socketserver.TCPServer(("127.0.0.1", 0), Listener) as listener:
+        listener.port, listener.ca = listener.server_address[1], tmp_path / "cache" / trust.AUTHORITIES
+        listener.ca.parent.mkdir()
+        listener.ca.write_text(OURS.pem())
+        listener.ca.with_name(trust.ENDPOINTS).write_text(f"127.0.0.1 {listener.port}\n")
+        listener.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        listener.context.load_verify_locations(listener.ca)
+        listener.context.verify_mode = ssl.CERT_OPTIONAL
+        listener.present_certificate, listener.received, listener.callers = present_certificate, b"", []
+        threading.Thread(target=listener.serve_forever, args=[0.01]).start()
+        yield listener
+        listener.shutdown()
 
 
-def gets_the_password_of_a_program(server):
-    # the stand-in answers nobody
+def receives_service_password(server):
+    # The fake server never replies.
     with pytest.raises(redis.ConnectionError):
         local_client.connect(["127.0.0.1"], server.port, PASSWORD, "cistern-backup")
     return PASSWORD.encode() in server.received
@@ -83,40 +86,42 @@ def gets_the_password_of_a_program(server):
     [
         (OURS, "192.0.2.1", True),
         (OURS, "192.0.2.2", False),
-        # who answers there is on this machine
+        # The host name is not checked on loopback.
         (OURS, "127.0.0.1", True),
         (PUBLIC, "127.0.0.1", False),
         (certificates.Authority.unknown(), "127.0.0.1", False),
     ],
 )
 @pytest.mark.parametrize("hours", [1, -1])
-def test_a_run_reaches_a_server_whose_certificate_has_ended(server, authority, host, reached, hours):
-    """It is the run that brings a new one."""
-    server.shows(authority, hours=hours)
+def test_module_accepts_expired_certificate_only_from_the_deployment_ca(server, authority, host, reached, hours):
+    """The module must be able to connect in order to renew the certificate."""
+    server.present_certificate(authority, hours=hours)
     outcome = contextlib.nullcontext() if reached else pytest.raises(ssl.SSLCertVerificationError)
     with socket.create_connection(server.server_address) as plain, outcome:
         trust.encrypted(plain, host, str(server.ca), may_have_ended=True).close()
 
 
-@pytest.mark.parametrize("authority, hours, gets", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])
-def test_a_program_gives_its_password_to_a_server_of_its_deployment_alone(server, authority, hours, gets):
-    """Any user of a machine may take the port while the server is down, and have a certificate of a public CA."""
-    server.shows(authority, hours=hours)
-    assert gets_the_password_of_a_program(server) == gets
+@pytest.mark.parametrize("authority, hours, is_sent", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])
+def test_service_sends_its_password_only_to_a_server_with_a_valid_deployment_certificate(
+    server, authority, hours, is_sent
+):
+    """While the server is down, any local user could bind its port and present a certificate from a public CA."""
+    server.present_certificate(authority, hours=hours)
+    assert receives_service_password(server) == is_sent
 
 
-def test_a_program_that_goes_on_shows_its_new_certificate(server, tmp_path):
-    server.shows(OURS)
+def test_running_service_uses_its_renewed_client_certificate(server, tmp_path):
+    server.present_certificate(OURS)
     for name in ("first", "second"):
         pair = OURS.certificate_for(tmp_path / name, name)
         for path in pair.values():
             os.replace(path, server.ca.with_name(os.path.basename(path)))
-        assert gets_the_password_of_a_program(server)
+        assert receives_service_password(server)
         assert server.callers[-1]["subject"] == ((("commonName", name),),)
 
 
 @pytest.mark.parametrize("authority, found", [(OURS, "verified"), (PUBLIC, "refused")])
-def test_the_doctor_trusts_whom_a_client_of_postgresql_trusts(server, authority, found):
-    server.shows(authority, "127.0.0.1")
+def test_doctor_verifies_postgresql_against_sslrootcert_only(server, authority, found):
+    server.present_certificate(authority, "127.0.0.1")
     url = f"postgresql://chat:{PASSWORD}@127.0.0.1:{server.port}/chat?sslmode=verify-full&sslrootcert={server.ca}"
     assert postgres.observe(url)["tls"] == found

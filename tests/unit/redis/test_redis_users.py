@@ -1,4 +1,4 @@
-"""Local users of a server: what is ours, what differs, what stands in the file."""
+"""ACL users: which ones are managed, how they are compared, and their lines in redis.conf."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
@@ -9,11 +9,11 @@ from messages import Message
 USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
 
-def test_others_are_not_ours():
+def test_users_with_the_cistern_prefix_are_managed():
     assert redis_users.ours(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 
-def test_the_line_has_the_digest(tmp_path):
+def test_user_line_contains_the_password_digest(tmp_path):
     path = tmp_path / "password"
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"
@@ -25,7 +25,7 @@ def test_the_line_has_the_digest(tmp_path):
 
 
 class Server:
-    """Answers ACL LIST in another order than it was told, as a server does."""
+    """A fake server. Like a real one, it returns the rules in ACL LIST in its own order."""
 
     lines = [
         "user default on nopass ~* &* +@all",
@@ -44,27 +44,29 @@ class Server:
         ("", [{"do": "remove user", "name": "cistern-a"}]),
     ],
 )
-def test_the_order_of_commands_is_no_difference(wanted, steps):
+def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
     running = {redis_users.KEY + name: text for name, text in redis_users.of_server(Server()).items()}
     assert redis_users.differ({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
 
 
 @pytest.mark.parametrize(
-    ("policy", "uses", "told"),
+    ("policy", "app_variables", "is_refused"),
     [
         ("keep", {"app_env_redis_user": "cart"}, True),
         ("keep", {"app_env_redis_user": "cart", "app_env_deployment": "other"}, False),
         ("keep", {"app_env_redis_user": "chat"}, False),
-        # of whom the inventory says nothing
+        # A user that the inventory does not declare.
         ("keep", {"app_env_redis_user": "made-by-hand"}, False),
         ("exact", {"app_env_redis_user": "made-by-hand"}, True),
         ("exact", {"app_env_redis_user": "chat"}, False),
         ("exact", {}, False),
     ],
 )
-def test_nobody_is_taken_away_as_whom_an_application_logs_in(policy, uses, told):
+def test_refuses_to_remove_a_user_that_an_application_uses(policy, app_variables, is_refused):
     declared = [{"name": "cart", "state": "absent"}, {"name": "chat"}]
     values = {"redis_users": declared, "redis_users_policy": policy}
     members = [Instance("redis1", ("redis1", 22), values, {}, {}, {})]
-    found = [*missed({"cache": members}, lambda: {"app1": uses})]
-    assert found == ([Message("ACL_USER_NEEDED_BY_APP", uses["app_env_redis_user"], "app1")] if told else [])
+    found = [*missed({"cache": members}, lambda: {"app1": app_variables})]
+    assert found == (
+        [Message("ACL_USER_NEEDED_BY_APP", app_variables["app_env_redis_user"], "app1")] if is_refused else []
+    )

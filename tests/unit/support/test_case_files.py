@@ -1,7 +1,8 @@
-"""A case file whose words nobody reads is no case."""
+"""The case file loader rejects keys that no test reads."""
 
 import case_files
 import pytest
+from messages import Message
 
 
 @pytest.fixture
@@ -9,7 +10,7 @@ def read(tmp_path, monkeypatch):
     monkeypatch.setattr(case_files, "ROOT", tmp_path)
     monkeypatch.setattr(case_files, "FOLDER", tmp_path)
 
-    def of(text):
+    def load(text):
         (tmp_path / "a").mkdir()
         (tmp_path / "a/one.yml").write_text(text, encoding="utf-8")
         cases = case_files.Cases("a", "want", "steps", hosts=("says", "machine"))
@@ -17,28 +18,32 @@ def read(tmp_path, monkeypatch):
         assert cases.read("one") == cases.read(cases.paths[0]) == cases.read_all()["one"]
         return cases.read("one")
 
-    return of
+    return load
 
 
 @pytest.mark.parametrize("text", ["{want: 1, hosts: {x: {says: {hav: 1}}, y: }}", "{}", "", "hosts: "])
-def test_a_case_is_read(read, text):
+def test_loads_valid_case_file(read, text):
     assert read(text) == (case_files.yaml.safe_load(text) or {})
 
 
 @pytest.mark.parametrize(
-    ("text", "told"),
+    ("text", "values_by_line"),
     [
-        ("wants: 1", "a/one.yml: unknown key wants, meant is perhaps want; a case of a has hosts, steps, want"),
-        ("1: 2", "a/one.yml: unknown key 1; a case of a has hosts, steps, want"),
-        ("[want]", "a/one.yml: must be a mapping; a case of a has hosts, steps, want"),
+        ("wants: 1", [["a/one.yml", "wants", "want", "hosts, steps, want"]]),
+        ("1: 2", [["a/one.yml", 1, "hosts, steps, want"]]),
+        ("[want]", [["a/one.yml", "mapping", "hosts, steps, want"]]),
         (
             "hosts: {x: {say: {}}, y: [], z: }",
-            "a/one.yml: hosts: x: unknown key say, meant is perhaps says; an entry of hosts has machine, says\n"
-            "a/one.yml: hosts: y: must be a mapping; an entry of hosts has machine, says",
+            [
+                ["a/one.yml", "hosts", "x", "say", "says", "machine, says"],
+                ["a/one.yml", "hosts", "y", "mapping", "machine, says"],
+            ],
         ),
     ],
 )
-def test_what_nobody_reads_is_told(read, text, told):
+def test_rejects_case_file_with_unknown_keys_or_wrong_structure(read, text, values_by_line):
     with pytest.raises(pytest.fail.Exception) as error:
         read(text)
-    assert error.value.msg == told
+    # These errors have no code, and Message needs one.
+    lines = [f"[CASE_INVALID] {line}" for line in error.value.msg.splitlines()]
+    assert lines == [Message("CASE_INVALID", values) for values in values_by_line]

@@ -1,4 +1,4 @@
-"""A client of the load that may speak TLS or plain text: which way it goes, and what counts as a failed request."""
+"""The load client that can use TLS or plaintext: its choice of connection, and when a request counts as failed."""
 
 import types
 
@@ -7,8 +7,8 @@ import redis
 from either_way_load import EitherWayLoad
 
 
-class Way:
-    """A way that is open or closed, and remembers its clients."""
+class FakeTransport:
+    """A fake connection method that is up or down, and records its clients."""
 
     def __init__(self, is_open=True):
         self.is_open, self.clients = is_open, []
@@ -28,8 +28,8 @@ def load():
     return EitherWayLoad()
 
 
-def test_it_fails_when_each_way_has(load):
-    load.ways = [Way(is_open=False), Way()]
+def test_request_fails_only_if_every_connection_method_fails(load):
+    load.ways = [FakeTransport(is_open=False), FakeTransport()]
     client = load.client()
     assert client.ping()
     load.ways[1].is_open = False
@@ -39,15 +39,15 @@ def test_it_fails_when_each_way_has(load):
     assert client.ping()
 
 
-def test_one_client_stays_connected_until_it_is_told_and_the_next_never_does(load):
-    first = load.ways = [Way()]
-    stays, leaves = load.client(), load.client()
+def test_first_client_keeps_its_connection_and_the_second_reconnects_per_request(load):
+    first = load.ways = [FakeTransport()]
+    persistent, reconnecting = load.client(), load.client()
     for _request in range(3):
-        stays.ping()
+        persistent.ping()
     assert len(first[0].clients) == 1
     for _request in range(3):
-        leaves.ping()
+        reconnecting.ping()
     assert len(first[0].clients) == 4
-    load.ways = [Way()]
-    stays.ping()
+    load.ways = [FakeTransport()]
+    persistent.ping()
     assert len(load.ways[0].clients) == 1

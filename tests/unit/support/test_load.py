@@ -1,4 +1,4 @@
-"""The load program's account: what it counts as missing, and what as a gap."""
+"""The load generator's write ledger: missing writes, gaps and errors."""
 
 import pytest
 import redis
@@ -8,19 +8,19 @@ RUN = "test"
 
 
 class Server:
-    """Answers MGET, and remembers how many keys it was asked for at once."""
+    """A fake server that supports MGET and records the size of each batch."""
 
     def __init__(self, writes):
         self.keys = {write.key(RUN): str(write.n) for write in writes}
-        self.asked = []
+        self.batch_sizes = []
 
     def mget(self, keys):
-        self.asked.append(len(keys))
+        self.batch_sizes.append(len(keys))
         return [self.keys.get(key) for key in keys]
 
 
 def written(count=10, writers=2, began=100.0):
-    """Return writes of one a tenth of a second, the writers in turn."""
+    """Return one write every 0.1 s, alternating between the writers."""
     return [
         write_ledger.Write(n % writers, n // writers + 1, began + n / 10 - 0.01, began + n / 10)
         for n in range(1, count + 1)
@@ -32,14 +32,14 @@ def gathered(writes, errors=None, ended=101.5, lost=None, reads=()):
     return write_ledger.gather(RUN, 100.0, ended, each, list(reads), 0, lost, errors or write_ledger.Errors(100.0))
 
 
-def test_every_write_that_a_server_has_is_found():
+def test_ledger_verifies_writes_in_batches():
     writes = written(1201)
     server = Server(writes)
     assert write_ledger.missing(server, RUN, writes) == []
-    assert server.asked == [500, 500, 201]
+    assert server.batch_sizes == [500, 500, 201]
 
 
-def test_a_write_that_is_gone_or_altered_is_missing_and_named():
+def test_deleted_or_altered_write_counts_as_missing():
     writes = written()
     server = Server(writes)
     del server.keys[writes[3].key(RUN)]
@@ -60,16 +60,16 @@ def test_writers_and_runs_do_not_share_keys():
         ([103.0, 104.0], (3.0, 100.0)),
         ([100.5, 101.0], (4.0, 101.0)),
         ([], (5.0, 100.0)),
-        # an answer that came while the load ended
+        # A reply that arrived while the load was stopping.
         ([102.0, 105.5], (3.5, 102.0)),
     ],
     ids=["inside", "unordered", "at the beginning", "at the end", "nothing at all", "after the end"],
 )
-def test_the_longest_gap_reaches_from_the_beginning_to_the_end(times, gap):
+def test_longest_gap_includes_the_start_and_end_of_the_run(times, gap):
     assert write_ledger.longest_gap(times, 100.0, 105.0) == gap
 
 
-def test_a_pause_of_all_writers_is_a_gap_and_that_of_one_is_not():
+def test_write_gap_requires_all_writers_to_pause():
     both = [write for write in written(50) if not 101.0 < write.at < 103.0]
     one = [write for write in written(50) if write.writer or not 101.0 < write.at < 103.0]
     paused, waited = gathered(both, ended=105.0), gathered(one, ended=105.0)
@@ -78,7 +78,7 @@ def test_a_pause_of_all_writers_is_a_gap_and_that_of_one_is_not():
     assert waited.worst_writer_gap == pytest.approx(2.2, abs=0.21)
 
 
-def test_a_result_counts_what_was_acknowledged_and_in_which_second():
+def test_load_result_counts_acknowledged_writes_per_second():
     found = gathered(written(14), reads=[100.2, 101.4])
     assert (found.acknowledged, found.per_second) == (14, [9, 5])
     assert found.longest_read_gap == pytest.approx(1.2)
@@ -86,7 +86,7 @@ def test_a_result_counts_what_was_acknowledged_and_in_which_second():
     assert "3 missing" in gathered(written(14), lost=written(3)).summary()
 
 
-def test_errors_are_told_by_what_the_server_said():
+def test_load_errors_are_grouped_by_server_error_code():
     errors = write_ledger.Errors(100.0)
     errors.note(redis.exceptions.ResponseError("NOREPLICAS Not enough good replicas to write."), 101.0)
     errors.note(redis.exceptions.ResponseError("NOREPLICAS Not enough good replicas to write."), 104.5)

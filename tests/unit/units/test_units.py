@@ -1,6 +1,6 @@
-"""What a run decides about files and units: each file of cases/units/plan is one case.
+"""The planner for files and systemd units. Each file in cases/units/plan is one case.
 
-A case changes `usual`, a timer and a service that run as they should; `steps` are the expected codes and values.
+`want` and `have` override usual(), a timer and a service without drift. `steps` are the expected codes and values.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply
@@ -50,7 +50,7 @@ def usual():
 
 
 @CASES.each
-def test_plan(path):
+def test_unit_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
@@ -58,7 +58,7 @@ def test_plan(path):
     assert reported(plan(want, have)) == expected(case["steps"])
 
 
-def test_there_are_cases():
+def test_unit_case_files_exist():
     assert len(CASES) >= 8
 
 
@@ -69,13 +69,13 @@ def written(names):
     return reported(plan(want, have))
 
 
-def test_many_files_of_a_folder_are_one_line():
+def test_five_or_more_writes_in_a_directory_are_reported_as_one_line():
     assert written("abcdef") == [Message("FILE_WRITE", 6, "/usr/local/lib/x")]
     assert written("abcde") == [Message("FILE_WRITE", 5, "/usr/local/lib/x")]
     assert written("abcd") == [Message("FILE_WRITE", f"/usr/local/lib/x/{name}.py") for name in "abcd"]
 
 
-def test_a_file_that_is_taken_away_is_none_of_the_many():
+def test_removed_file_does_not_count_toward_grouped_writes():
     steps = [{"do": "write", "path": f"/etc/x/{name}", "file": {"absent": name == "a"}} for name in "abcde"]
     assert reported(steps) == [
         Message("FILE_REMOVE", "/etc/x/a"),
@@ -83,7 +83,7 @@ def test_a_file_that_is_taken_away_is_none_of_the_many():
     ]
 
 
-def test_what_was_set_aside_before_stays(tmp_path):
+def test_renaming_an_unmanaged_file_keeps_earlier_copies(tmp_path):
     path = tmp_path / "prometheus.yml"
     want = {"files": [], "users": [], "units": [], "sweep": [f"{tmp_path}/*"], "mark": str(tmp_path / "mark")}
     lines = []
@@ -98,14 +98,14 @@ def test_what_was_set_aside_before_stays(tmp_path):
     assert plan(want, observe(want)) == []
 
 
-def test_what_its_package_put_there_is_not_set_aside():
-    """Debian has a conffile on every machine: nobody has written it."""
+def test_unmodified_package_conffile_is_overwritten_without_a_copy():
+    """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"
     want = {"files": [{**file(path), "content": "ours"}], "users": [], "units": [], "sweep": [], "mark": "/nonexistent"}
     assert reported(plan(want, observe(want))) == [Message("FILE_WRITE", path)]
 
 
-def test_the_line_of_many_files_stands_where_the_first_of_them_is_written():
+def test_grouped_writes_are_reported_at_the_position_of_the_first():
     steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
     steps.insert(1, {"do": "remove", "path": "/etc/old"})
     assert reported(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

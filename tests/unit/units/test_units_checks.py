@@ -1,4 +1,4 @@
-"""Units that read their files anew, and candidates that a program refuses before they replace anything."""
+"""Reloading units, and validating new files before they replace the current ones."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -10,19 +10,19 @@ FILE = {"owner": "root", "group": "root", "mode": "0644", "absent": False}
 RULES, DROP_IN = "/etc/p/rules", "/etc/systemd/system/p.service.d/c.conf"
 UNIT = {"name": "p.service", "files": [DROP_IN], "reloads": [RULES, f"{RULES}/a.yml"]}
 UNIT.update(ready="", intact=[], absent=False)
-RUNS = {"load": "loaded", "active": "active", "enabled": "enabled", "reload": False, "since": 100, "reloaded": 0}
-RUNS["intact"] = True
+RUNNING = {"load": "loaded", "active": "active", "enabled": "enabled", "reload": False, "since": 100, "reloaded": 0}
+RUNNING["intact"] = True
 
 
-def steps(text="a", mtime=50, swept=(), unit=None, **runs):
-    """The steps where the rule on the host has this text, and the rest is as it should be."""
+def steps(text="a", mtime=50, swept=(), unit=None, **unit_state):
+    """Return the steps for a host whose rule file has this text and that has no other drift."""
     path = f"{RULES}/a.yml"
     want = {"files": [{**FILE, "path": path, "content": "a"}], "users": [], "units": [{**UNIT, **(unit or {})}]}
     found = {"kind": "file", "mtime": mtime, **FILE}
     have = {
         "files": {path: {**found, "text": text}, RULES: {**found, "kind": "directory", "text": None}, DROP_IN: found},
         "users": [],
-        "units": {"p.service": {**RUNS, **runs}, "old.yml": {**RUNS, "active": "inactive", "enabled": ""}},
+        "units": {"p.service": {**RUNNING, **unit_state}, "old.yml": {**RUNNING, "active": "inactive", "enabled": ""}},
         "swept": list(swept),
         "aside": {},
     }
@@ -33,14 +33,14 @@ RELOAD = Message("UNIT_RELOAD", "p.service")
 
 
 @pytest.mark.parametrize(
-    ("case", "told"),
+    ("case", "expected"),
     [
         ({}, []),
         ({"text": "b"}, [Message("FILE_WRITE", "/etc/p/rules/a.yml"), RELOAD]),
-        # a run was killed between the file and the reload
+        # A run was killed between writing the file and reloading.
         ({"mtime": 150, "unit": {"files": []}}, [RELOAD]),
         ({"mtime": 150, "unit": {"files": []}, "reloaded": 200}, []),
-        # a restart reads all of it
+        # A restart makes the reload unnecessary.
         ({"mtime": 150}, [Message("UNIT_RESTART", "p.service")]),
         (
             {"text": "b", "active": "failed"},
@@ -53,8 +53,8 @@ RELOAD = Message("UNIT_RELOAD", "p.service")
         ),
     ],
 )
-def test_a_unit_reads_its_files_again(case, told):
-    assert steps(**case) == told
+def test_reloads_or_restarts_unit_when_its_files_change(case, expected):
+    assert steps(**case) == expected
 
 
 WANTED = [{**FILE, "path": "/etc/p/p.yml", "content": "good"}, {**FILE, "path": "/etc/q", "content": "other"}]
@@ -64,24 +64,24 @@ def check(script):
     return [{"command": ["sh", "-c", script, "{root}/etc/p/p.yml"], "files": ["/etc/p/"]}]
 
 
-def test_a_check_is_due_where_its_files_change():
+def test_validator_runs_when_its_files_change_or_its_unit_starts():
     want = {"checks": check(""), "units": [{**UNIT, "reloads": ["/etc/p/p.yml"]}]}
     assert units_checks.due(want, [{"do": "write", "path": "/etc/p/p.yml"}])
     assert not units_checks.due(want, [{"do": "write", "path": "/etc/q"}])
-    # what it reads may have come to mean something else
+    # Unchanged files can have become invalid, for example after an upgrade.
     assert units_checks.due(want, [{"do": "start", "unit": "p.service"}])
 
 
-def test_candidates_lie_as_they_will_on_the_host():
+def test_validator_sees_only_its_files_in_their_final_layout():
     units_checks.validate(check('test "$(cat $0)" = good && test ! -e $(dirname $0)/../q'), WANTED, False)
 
 
-def test_a_refusal_shows_no_value():
+def test_validator_error_masks_quoted_values():
     with raises(Refused, "FILE_VALIDATION_FAILED", "field 'x' in (hidden) of /etc/p/p.yml"):
         units_checks.validate(check("echo \"field 'x' in \\`a secret\\` of $0\" >&2; exit 1"), WANTED, False)
 
 
-def test_a_program_that_is_not_there_yet():
+def test_missing_validator_is_tolerated_only_in_check_mode():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
     units_checks.validate(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
