@@ -177,7 +177,7 @@ def role_of(template):
 
 
 @pytest.mark.parametrize("path", TEMPLATES, ids=relative_path)
-def test_template_is_used(path):
+def test_every_template_is_used(path):
     role = role_of(path)
     sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
     # The models compose the directories, so only the file name is searched for.
@@ -201,7 +201,7 @@ INCLUDES = {path: template_dependencies(path, role_of(path))[1] for path in TEMP
 
 
 @pytest.mark.parametrize("path", INCLUDED + SHARED, ids=relative_path)
-def test_template_fragment_is_used(path):
+def test_every_template_fragment_is_included(path):
     assert any(path in included for included in INCLUDES.values())
 
 

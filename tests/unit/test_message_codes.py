@@ -58,7 +58,7 @@ def test_negative_assertions_use_existing_codes():
     assert used - set(code_sources()) == set()
 
 
-def test_wrapping_keeps_the_code_first():
+def test_adding_context_keeps_the_message_code_first():
     assert with_context("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
     assert with_default("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
     assert with_default("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
@@ -75,5 +75,5 @@ def test_wrapping_keeps_the_code_first():
         (Message("FILE_WRITE", "hz"), False),
     ],
 )
-def test_matcher_requires_code_and_values(message, matches):
+def test_message_matcher_requires_code_and_values(message, matches):
     assert (message in messages_in("a: [SET_VALUE] hz 10 ->\n  20\na: [FILE_WRITE] redis.conf")) == matches

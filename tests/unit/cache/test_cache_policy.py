@@ -73,7 +73,7 @@ def test_baseline_key_families_match_the_setup_guide():
     assert {family["ttl"] for family in families.values()} == set(policies["cache"]["ttls"].values())
 
 
-def test_a_deployment_without_families_has_no_policy():
+def test_deployment_without_key_families_has_no_cache_policy():
     assert check(hosts_of({"says": {"cache_families": None}})) == ({}, [])
 
 

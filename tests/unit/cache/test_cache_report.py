@@ -139,8 +139,8 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ],
         ("swapped", {"used_memory": 64 * MIB, "fragmentation": 0.9}, {"used_memory": 64 * MIB, "fragmentation": 0.89}),
         *[
-            ("slow", {what: {part: wrong}}, {what: {part: right}})
-            for what, part, wrong, right in (
+            ("slow", {what: {part: under}}, {what: {part: over}})
+            for what, part, under, over in (
                 (
                     "slow_log",
                     "newest",
@@ -158,8 +158,8 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
             )
         ],
         *[
-            ("misses", {"interval": {**INTERVAL, **wrong}}, {"interval": {**INTERVAL, "hits": 500, "misses": 500}})
-            for wrong in ({"hits": 500, "misses": 499}, {"hits": 800, "misses": 200, "hit_rate": 0.8})
+            ("misses", {"interval": {**INTERVAL, **under}}, {"interval": {**INTERVAL, "hits": 500, "misses": 500}})
+            for under in ({"hits": 500, "misses": 499}, {"hits": 800, "misses": 200, "hit_rate": 0.8})
         ],
         ("misses", {"hits": 1, "misses": 998, "hit_rate": 0.1}, {"hits": 1, "misses": 999, "hit_rate": 0.1}),
         (
@@ -184,8 +184,8 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
         ("connections", {"clients": 8000}, {"clients": 8001}),
         ("connections", {"rejected": 0}, {"rejected": 1}),
         *[
-            ("connections", {"interval": wrong}, {"interval": {"connections": 100, "commands": 999}})
-            for wrong in ({"connections": 99, "commands": 0}, {"connections": 100, "commands": 1000})
+            ("connections", {"interval": under}, {"interval": {"connections": 100, "commands": 999}})
+            for under in ({"connections": 99, "commands": 0}, {"connections": 100, "commands": 1000})
         ],
         *[
             (
@@ -218,8 +218,8 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ("big_values", {"bytes": 10_239_999}, {"bytes": 10_240_000}),
         ("big_values", {"biggest": [{**BIG[0], "bytes": (100 << 10) - 1}]}, {"biggest": BIG}),
         *[
-            ("leak", {**GROWN, **wrong}, GROWN)
-            for wrong in ({"biggest": [{"key": "a", "bytes": MIB - 1}]}, {"without_ttl": 0})
+            ("leak", {**GROWN, **under}, GROWN)
+            for under in ({"biggest": [{"key": "a", "bytes": MIB - 1}]}, {"without_ttl": 0})
         ],
     ],
 )

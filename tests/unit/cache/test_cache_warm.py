@@ -715,7 +715,7 @@ def test_stop_request_reads_no_data_file_on_the_controller(monkeypatch):
     assert action.run() == {"steps": []} and "samples" not in task.args
 
 
-def test_cancellation_has_its_own_code():
+def test_cancelled_warming_has_its_own_error_code():
     assert warm_job.limited({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
 
 

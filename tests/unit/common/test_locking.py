@@ -36,7 +36,7 @@ def test_takes_own_or_abandoned_local_lease_at_once(contend, other):
     assert contend(other) == (None, 0)
 
 
-def test_running_local_holder_blocks_at_once(contend):
+def test_lock_held_by_a_running_local_process_is_refused_immediately(contend):
     assert contend(LOCAL) == (LOCAL, 0)
 
 
@@ -44,11 +44,11 @@ def test_abandoned_remote_lease_expires(contend):
     assert contend(REMOTE) == (None, DURATION)
 
 
-def test_renewed_remote_lease_blocks(contend, tmp_path):
+def test_lock_is_refused_while_a_remote_run_renews_its_lease(contend, tmp_path):
     assert contend(REMOTE, lambda: lease.acquire(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 
-def test_run_that_finishes_during_the_wait_blocks(contend, tmp_path):
+def test_lock_is_refused_if_another_run_finished_during_the_wait(contend, tmp_path):
     assert contend(REMOTE, lease.lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
 
 

@@ -19,7 +19,7 @@ def read_codes(*paths):
 
 
 @pytest.mark.parametrize("code", PROBLEMS)
-def test_findings_have_the_severity_of_the_run(code):
+def test_doctor_findings_have_the_same_severity_as_the_health_check(code):
     problem = PROBLEMS[code]
     assert problem.findings
     for entry in map(catalogue().__getitem__, problem.findings):
@@ -27,7 +27,7 @@ def test_findings_have_the_severity_of_the_run(code):
 
 
 @pytest.mark.parametrize("code", PROBLEMS)
-def test_alerts_have_the_severity_of_the_run(code):
+def test_alerts_have_the_same_severity_as_the_health_check(code):
     problem = PROBLEMS[code]
     severities = {ALERTS[name]["labels"]["severity"] for name in problem.alerts}
     assert severities == (set() if code in WITHOUT_ALERT else {problem.severity})

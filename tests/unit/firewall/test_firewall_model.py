@@ -54,6 +54,6 @@ def test_elects_one_host_per_machine_to_apply_the_firewall(running, winner):
 
 
 @pytest.mark.parametrize(("parent", "expected"), [(role_files.ROLES / "redis", "redis"), ("/srv/roles/redis", None)])
-def test_protects_the_hosts_of_the_including_role(parent, expected):
+def test_detects_which_collection_role_included_the_firewall(parent, expected):
     task_vars = {"role_path": str(role_files.ROLES / "firewall"), "ansible_parent_role_paths": [str(parent)]}
     assert hostvars._find_calling_role(task_vars) == expected

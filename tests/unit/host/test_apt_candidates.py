@@ -91,9 +91,9 @@ def archive():
     """Not in tmp_path: apt reads as an unprivileged user, and gpg needs a short path."""
     folder = Path(tempfile.mkdtemp(prefix="archive-"))
     folder.chmod(0o755)
-    made = Archive(folder)
-    yield made
-    made.run("gpgconf", "--homedir", str(made.home), "--kill", "all")
+    repository = Archive(folder)
+    yield repository
+    repository.run("gpgconf", "--homedir", str(repository.home), "--kill", "all")
     shutil.rmtree(folder)
 
 

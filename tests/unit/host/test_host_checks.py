@@ -68,13 +68,13 @@ def make_host(kind, name, host, **more):
 def claims_of_redis(case):
     """Return (required resources, instances, Sentinel hosts, deployments)."""
     usual = {"baseline": {}, "mode_baseline": {}}
-    made = {
+    hosts_by_group = {
         group: [make_host(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
         for group in ("redis", "sentinels")
     }
-    instances, options = made["redis"], redis_schema.options()
+    instances, options = hosts_by_group["redis"], redis_schema.options()
     by_name = {each.name: each for each in instances}
-    sentinel_hosts = [by_name.get(each.name, each) for each in made["sentinels"]]
+    sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
     deployments = redis_deployments.linked(redis_deployments.deployments(instances, sentinel_hosts, options))
     claims = host_claims.of_redis(instances, sentinel_hosts, deployments, options)
     return claims, instances, sentinel_hosts, deployments

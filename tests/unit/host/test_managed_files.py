@@ -48,14 +48,14 @@ def play(tmp_path):
 
 
 def test_managed_files_are_written_idempotently_and_removed(play, tmp_path):
-    made, key = tmp_path / "etc/a", tmp_path / "etc/key"
-    wanted = [{"template": "a.j2", "path": str(made)}, {"source": "key", "path": str(key)}]
-    assert "changed=1" in play(*wanted, options=["--check"]) and not made.exists()
+    rendered, key = tmp_path / "etc/a", tmp_path / "etc/key"
+    wanted = [{"template": "a.j2", "path": str(rendered)}, {"source": "key", "path": str(key)}]
+    assert "changed=1" in play(*wanted, options=["--check"]) and not rendered.exists()
     assert "changed=1" in play(*wanted)
-    assert made.read_text(encoding="utf-8") == "# für dich\nline\n"
+    assert rendered.read_text(encoding="utf-8") == "# für dich\nline\n"
     assert key.read_text(encoding="utf-8") == "{{ not a template }}\n"
     assert "changed=0" in play(*wanted)
-    assert "changed=1" in play({**wanted[0], "absent": True}) and not made.exists()
+    assert "changed=1" in play({**wanted[0], "absent": True}) and not rendered.exists()
 
 
 def test_managed_template_can_include_other_templates(play, tmp_path):
@@ -72,6 +72,6 @@ def test_secret_file_content_is_not_in_verbose_or_diff_output(play, tmp_path):
 
 def test_absent_secret_file_does_not_mask_other_output(play, tmp_path):
     """An empty password renders as a single newline, and Ansible would then mask every newline in the output."""
-    gone = {"content": "\n", "path": str(tmp_path / "gone"), "secret": True, "absent": True}
-    output = play(gone, {"template": "a.j2", "path": str(tmp_path / "made")}, options=["--diff"])
+    absent = {"content": "\n", "path": str(tmp_path / "gone"), "secret": True, "absent": True}
+    output = play(absent, {"template": "a.j2", "path": str(tmp_path / "made")}, options=["--diff"])
     assert "+# für dich\n+line\n" in output

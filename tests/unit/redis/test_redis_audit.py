@@ -61,7 +61,7 @@ def test_audit_remembers_when_each_user_was_last_connected():
 
 
 def test_audit_proposes_acl_rules_for_clients_of_the_default_user():
-    """The rules include connection and transaction commands. Commands that Sentinel also sends are listed separately."""
+    """The rules include connection and transaction commands. Those that Sentinel also sends are listed separately."""
     connected_default = {**DEFAULT, "connected": ["10.0.0.9"]}
     calls = {"calls": {"set": 3, "get": 9, "publish": 4}, "loses": {"publish": 4, "keys": 1, "script|load": 1}}
     lines = audit.lines(audit.together(DEPLOYMENTS, {"a": {**result(**calls), "users": [connected_default]}}))

@@ -57,7 +57,7 @@ def test_default_template_writes_each_line_once_in_a_valid_order(settings):
 
 
 @pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])
-def test_rejects_omitted_directive(name):
+def test_rejects_custom_template_that_omits_a_directive(name):
     errors = conf_template.find_errors(conf.without(render_default(SETTINGS), [name]), SETTINGS, BASELINE)
     assert errors == [Message("REDIS_TEMPLATE_MISMATCH", name, "absent")]
 
@@ -78,7 +78,7 @@ def test_rejects_omitted_directive(name):
         ("dbfilename other.rdb", ("REDIS_TEMPLATE_RESERVED_DIRECTIVE", "dbfilename")),
     ],
 )
-def test_validates_added_line_without_showing_secrets(line, error):
+def test_validates_extra_template_lines_without_showing_secrets(line, error):
     errors = conf_template.find_errors(f"{render_default(SETTINGS)}{line}\n", SETTINGS, BASELINE)
     assert errors == ([Message(*error)] if error else [])
     assert "secret2" not in str(errors) and "{{ et }}" not in str(errors)

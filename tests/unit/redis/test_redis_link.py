@@ -16,9 +16,9 @@ class Server:
 
 @pytest.fixture
 def link():
-    made = redis_server.Link()
-    made.client = Server()
-    return made
+    connection = redis_server.Link()
+    connection.client = Server()
+    return connection
 
 
 def test_replicas_switch_to_the_new_primary_port_one_at_a_time(link, monkeypatch):

@@ -11,12 +11,12 @@ BOTH = ["", "cistern-admin"]
 def machine(tmp_path, monkeypatch):
     """Return a function that writes the machine's configuration files."""
 
-    def has(**texts):
+    def write_files(**texts):
         for name, text in texts.items():
             (tmp_path / f"{name}.conf").write_text(text, encoding="utf-8")
 
     monkeypatch.setattr(login, "FILES", f"{tmp_path}/*.conf")
-    return has
+    return write_files
 
 
 def test_login_user_order_follows_the_local_conf_file_for_the_port(machine):
@@ -31,19 +31,19 @@ def test_login_user_order_follows_the_local_conf_file_for_the_port(machine):
 class Server(resp.Connection):
     """Accepts the password only for the given users."""
 
-    def __init__(self, *takes):
-        self.takes, self.seen = takes, []
+    def __init__(self, *accepted_users):
+        self.accepted_users, self.seen = accepted_users, []
 
     def call(self, *words):
         _auth, *names, _password = words
         self.seen.append("".join(names))
-        if self.seen[-1] not in self.takes:
+        if self.seen[-1] not in self.accepted_users:
             raise resp.Refused("WRONGPASS invalid username-password pair or user is disabled.")
 
 
 def test_tries_the_next_user_if_authentication_fails():
-    for takes, seen in ((BOTH, [""]), (BOTH[1:], BOTH)):
-        server = Server(*takes)
+    for accepted_users, seen in ((BOTH, [""]), (BOTH[1:], BOTH)):
+        server = Server(*accepted_users)
         server.log_in("sesame", BOTH)
         assert server.seen == seen
     with pytest.raises(resp.Refused):

@@ -682,8 +682,8 @@ def test_resumed_restore_that_fails_early_keeps_the_journal(run_restore, where):
 
 
 def test_incomplete_restore_without_a_rollback_point_suggests_none(run_restore):
-    begun = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
-    _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": begun})
+    interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
+    _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": interrupted})
     assert codes_in(found)[-1] == "RESTORE_INCOMPLETE"
 
 

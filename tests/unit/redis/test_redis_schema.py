@@ -220,5 +220,7 @@ def test_repeatable_directive_renders_one_line_per_item(name, values):
 
 
 def test_schema_lists_file_only_directives():
-    in_6, in_7 = ({name for name in SCHEMA if redis.entry(name, SCHEMA, of).get("file_only")} for of in ("6.2", "7.0"))
+    in_6, in_7 = (
+        {name for name in SCHEMA if redis.entry(name, SCHEMA, series).get("file_only")} for series in ("6.2", "7.0")
+    )
     assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

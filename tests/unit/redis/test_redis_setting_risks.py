@@ -89,5 +89,5 @@ def test_only_unconfirmed_risks_to_existing_keys_are_refused(old, change, codes,
     ],
     ids=str,
 )
-def test_risk_depends_on_the_observed_state(old, change, observed, codes):
+def test_setting_change_risk_depends_on_the_observed_state(old, change, observed, codes):
     assert find_refusals(old, change, **observed) == codes

@@ -20,5 +20,5 @@ def test_stage_that_never_started_is_a_failure():
     assert summarize(stages) == 1
 
 
-def test_empty_selection_is_a_failure():
+def test_running_no_stages_is_a_failure():
     assert summarize([]) == 1
