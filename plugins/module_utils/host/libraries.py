@@ -30,6 +30,6 @@ def _is_system_python():
 
 def find_installable(packages):
     """Return the APT packages, of {import name: package}, that this interpreter lacks and could import."""
-    if not _is_of_the_system():
+    if not _is_system_python():
         return []
     return [package for name, package in packages.items() if importlib.util.find_spec(name) is None]

@@ -53,7 +53,7 @@ argument_specs:
         default: verify-full
       app_env_doctor_libraries:
         description:
-          - Whether to install C(python3-dotenv) and, with Citus, C(python3-psycopg2). The doctor needs them to check the .env file and its
+          - Whether to install C(python3-dotenv), C(python3-redis) and, with Citus, C(python3-psycopg2). The doctor needs them to check the .env file and its
             connections, and warns if they are missing. They are installed only if Ansible uses the system Python of Debian or Ubuntu.
         type: bool
         default: true

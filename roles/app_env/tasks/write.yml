@@ -44,7 +44,7 @@
 - name: Write the .env file
   cistern.core.managed_files:
     files: "{{ __app_env_files }}"
-    libraries: "{{ {'dotenv': 'python3-dotenv'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
+    libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
 
 - name: Restart the application
