@@ -1,6 +1,6 @@
-# docs/ as a site: `make site` writes it into site/. The pages are read as files as well, so docs/ is the only source.
+# `make site` builds docs/ into site/. The pages must also be readable as plain files.
 site_name: Cistern
-site_description: Redis and Citus on Ubuntu and Debian, provisioned, proven and kept right
+site_description: An Ansible collection that installs and operates Redis and Citus on Debian and Ubuntu
 docs_dir: docs
 site_dir: site
 strict: true
@@ -21,7 +21,7 @@ validation:
     anchors: warn
 theme:
   name: material
-  # Nothing is fetched from elsewhere when a page is shown.
+  # The site must not load external resources.
   font: false
   features:
     - navigation.tabs
@@ -45,73 +45,87 @@ markdown_extensions:
   - pymdownx.superfences
 nav:
   - Getting started:
-      - All pages: README.md
+      - Contents: README.md
       - Overview: overview.md
-      - own-project.md
-      - The lab: lab.md
-      - testing.md
-      - changes.md
-  - Redis:
-      - redis.md
-      - redis-deployments.md
-      - redis-cluster.md
-      - redis-tls.md
-      - certificate-authority.md
-      - redis-backup.md
+      - install.md
+      - quickstart.md
+      - quickstart-sentinel.md
+      - production-checklist.md
+  - How-to guides:
+      - Set up Redis:
+          - redis.md
+          - redis-deployments.md
+          - redis-cluster.md
+          - redis-tls.md
+      - Operate Redis:
+          - redis-failover.md
+          - redis-restart.md
+          - redis-rotate.md
+          - redis-audit.md
+          - redis-remove.md
+      - Citus:
+          - citus.md
+          - citus-rebalance.md
+          - citus-upgrade.md
+          - citus-rotate.md
+          - citus-remove.md
+      - Backup and recovery:
+          - redis-backup.md
+          - redis-restore.md
+          - citus-backup.md
+          - citus-restore.md
+          - citus-recovery.md
+          - disaster-recovery.md
+      - Applications:
+          - app-env.md
+          - cache.md
+          - cache-warm.md
+          - cache-invalidate.md
+          - cache-report.md
+          - application.md
+      - Infrastructure:
+          - monitoring.md
+          - firewall.md
+          - certificate-authority.md
+      - Integration:
+          - own-project.md
+          - awx-ci.md
+          - migrating.md
+      - Diagnosis:
+          - doctor.md
+          - troubleshooting.md
+  - Concepts:
+      - architecture.md
+      - redis-modes.md
+      - data-safety.md
+      - redis-start-guard.md
+      - locking.md
+      - security.md
       - reliability.md
       - performance.md
-  - Citus:
-      - citus.md
-      - citus-backup.md
-  - Cache:
-      - cache.md
-      - cache-report.md
-  - Application:
-      - application.md
-      - app-env.md
-  - Security:
-      - security.md
-      - firewall.md
-  - Monitoring and alerts:
-      - monitoring.md
-      - alerts.md
-      - Each alert: [alerts/*]
-  - When something is wrong:
-      - data-safety.md
-      - doctor.md
-      - locking.md
-      - troubleshooting.md
-  - Day-2 verbs:
-      - redis-failover.md
-      - redis-restart.md
-      - redis-start-guard.md
-      - redis-rotate.md
-      - redis-audit.md
-      - redis-remove.md
-      - redis-restore.md
-      - citus-restore.md
-      - citus-recovery.md
-      - citus-rotate.md
-      - citus-rebalance.md
-      - citus-upgrade.md
-      - citus-remove.md
-      - cache-warm.md
-      - cache-invalidate.md
+      - limitations.md
   - Reference:
-      - reference/redis.md
+      - Variables:
+          - reference/redis.md
+          - reference/citus.md
+          - reference/cache.md
+          - reference/app-env.md
+          - reference/app-example.md
+          - reference/monitoring.md
+          - reference/firewall.md
+          - reference/doctor.md
+          - reference/health.md
       - reference/redis-directives.md
-      - reference/citus.md
-      - reference/cache.md
-      - reference/app-env.md
-      - reference/app-example.md
-      - reference/monitoring.md
-      - reference/firewall.md
-      - reference/doctor.md
-      - reference/health.md
-      - reference/codes.md
       - reference/modules.md
       - Filters: reference/filters.md
-  - Decisions: decisions.md
-  - Contributing:
+      - reference/codes.md
+      - alerts.md
+      - Runbooks: [alerts/*]
+      - setup-guide.md
+      - changes.md
+  - Development:
       - Contributing: contributing.md
       - how-to-add.md
+      - testing.md
+      - lab.md
+      - decisions.md

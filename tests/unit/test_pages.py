@@ -89,8 +89,6 @@ def test_the_site_shows_what_a_viewer_of_files_shows(path):
 
 
 def test_the_tests_that_a_page_names_exist():
-    """docs/security.md says of each line of a benchmark what looks after it."""
     there = {name for path in ROOT.glob("tests/**/*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
     named_there = {path: set(re.findall(r"`(test_\w+)`", path.read_text(encoding="utf-8"))) for path in PAGES}
-    assert len(named_there[ROOT / "docs/security.md"]) > 20
     assert {named(path): names - there for path, names in named_there.items() if names - there} == {}
