@@ -1,4 +1,4 @@
-"""Validate what the inventory declares of caches, before a machine is touched."""
+"""Validate the cache variables on the controller, before any host is contacted."""
 
 import os
 
@@ -18,27 +18,27 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema a
 
 
 class ActionModule(InventoryCheck):
-    """Returns those of all deployments, whatever hosts this run is limited to.
+    """Returns the cache configuration of all deployments, regardless of --limit.
 
-    `policies` are {deployment: policy}, `instances` {host: {deployment, name, addresses, port, at}}: where each
-    instance of them listens on its own machine, its first address first, and `at` {address, port} where the others
-    reach it. `databases` are {host: where its queries go}.
+    `policies` is {deployment: policy}. `instances` is {host: {deployment, name, addresses, port, at}}: `addresses` and
+    `port` are for local connections, and `at` is the {address, port} for other hosts. `databases` is {host: connection
+    options for cache warming queries}.
     """
 
     ROLE = "cache"
 
     def validate(self):
         names = self.inventory.groups["redis"]
-        hosts = [host for host in (self._host(name) for name in names) if host.deployment]
-        cluster = self._cluster()
+        hosts = [host for host in (self._read_host(name) for name in names) if host.deployment]
+        cluster = self._describe_database()
         policies, errors = cache_policy.check(hosts, role_files.options("cache"), cache_policy.BASELINE, cluster)
         errors = errors or [text for policy in policies.values() for text in _absent(policy)]
         return (
             errors,
-            [] if errors else list(self._warnings(hosts, policies)),
+            [] if errors else list(self._find_warnings(hosts, policies)),
             lambda: {
                 "policies": policies,
-                "instances": {host.name: self._instance(host) for host in hosts},
+                "instances": {host.name: self._describe_instance(host) for host in hosts},
                 "members": {
                     name: {"instances": [host.name for host in hosts if host.deployment == name]} for name in policies
                 },
@@ -50,18 +50,18 @@ class ActionModule(InventoryCheck):
             },
         )
 
-    def _warnings(self, hosts, policies):
-        """Yield what the application of a cluster has to know; told where it is wanted, as it stays so."""
+    def _find_warnings(self, hosts, policies):
+        """Yield hash tag warnings for Redis Cluster. They never go away, so they require the option `hash_tags`."""
         if not boolean(self._task.args.get("hash_tags", False)):
             return
-        divided = {host.deployment for host in hosts if modes.of(self.inventory[host.name]["redis_mode"]).has_slots}
+        clusters = {host.deployment for host in hosts if modes.of(self.inventory[host.name]["redis_mode"]).has_slots}
         for name, policy in policies.items():
-            text = hash_tags.warning(policy) if name in divided else None
+            text = hash_tags.warning(policy) if name in clusters else None
             if text:
                 yield text
 
-    def _cluster(self):
-        """Return where the Citus of the inventory is reached: {host, port, name, ca}, {} where it has none."""
+    def _describe_database(self):
+        """Return {host, port, name, ca} of the Citus coordinator, or {} if the inventory has none."""
         names = self.inventory.groups["citus_coordinator"][:1]
         for name in names:
             node = citus_node.read(self.inventory, name)
@@ -70,12 +70,12 @@ class ActionModule(InventoryCheck):
             return {**database, "name": node.get("citus_database", options), "ca": f"{node.authority}/ca.crt"}
         return {}
 
-    def _host(self, name):
+    def _read_host(self, name):
         deployment = str(self.inventory[name]["redis_deployment"])
         read = self.inventory.read(name, "cache", ("cache_",), cache_policy.LAYERS)
         return cache_policy.Host(name=name, deployment=deployment, **read)
 
-    def _instance(self, host):
+    def _describe_instance(self, host):
         read = self.inventory.read(host.name, "redis", ("redis_",), ())
         machine = self.inventory.machine(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
@@ -91,8 +91,11 @@ class ActionModule(InventoryCheck):
 
 
 def _absent(policy):
-    """Yield what a family is warmed from and is not on the controller."""
+    """Yield an error for each cache warming file that is missing on the controller."""
     for name, family in policy["families"].items():
         path = (family["warm"] or {}).get("file")
         if path and not os.path.isfile(path):
-            yield f"[CACHE_WARM_FILE_MISSING] {name} in cache_families: warm file: there is no {path} on this machine"
+            yield (
+                f"[CACHE_WARM_FILE_MISSING] {name} in cache_families: the warm file {path} does not exist on the "
+                "controller"
+            )

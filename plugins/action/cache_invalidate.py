@@ -1,24 +1,24 @@
-"""Work out what an operator's request drops from which deployment, then run the module of the same name there."""
+"""Resolve an invalidation request to a deployment and key patterns, then run the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
-    """`policies` and `instances` are those of cache_check; the request stands in variables of the run.
+    """Takes `policies` and `instances` from cache_check, and reads the request from the run's variables.
 
-    Contacts a host only when the whole request is right, and only hosts of the deployment that is meant.
+    Contacts only the hosts of the selected deployment, and only if the whole request is valid.
     """
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
         arguments = {name for policy in policies.values() for event in policy["events"].values() for name in event}
-        variables = {name: self._variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
+        variables = {name: self._read_variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
         request, errors = cache_events.request(variables, policies)
         if errors:
             return {
                 "failed": True,
-                "msg": "\n".join(["[CACHE_REQUEST_INVALID] Nothing was dropped.", *[f"- {text}" for text in errors]]),
+                "msg": "\n".join(["[CACHE_REQUEST_INVALID] No keys were deleted.", *[f"- {text}" for text in errors]]),
             }
         instance = instances.get(task_vars["inventory_hostname"], {})
         if instance.get("deployment") != request["deployment"]:
@@ -28,5 +28,5 @@ class ActionModule(ReportingAction):
         )
         return self._execute_module(module_args=args, task_vars=task_vars)
 
-    def _variable(self, name, task_vars):
+    def _read_variable(self, name, task_vars):
         return self._templar.template(task_vars[name]) if name in task_vars else None

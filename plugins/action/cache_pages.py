@@ -1,4 +1,4 @@
-"""Put a report of a cache together, print it, and write it as JSON and as a page for a browser."""
+"""Assemble the cache report, print it, and write it as JSON and HTML."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class ActionModule(ReportingAction):
-    """`reported` is {host: what cache_report returned}; the rest as in cache_report. A check writes no file."""
+    """`told` is {host: result of cache_report}. Other options are as in cache_report. Check mode writes no file."""
 
     _requires_connection = False
     _supports_check_mode = True
@@ -26,37 +26,37 @@ class ActionModule(ReportingAction):
             for node in cache_members.nodes(deployment, args["instances"])
         }
         try:
-            made = cache_pages.report(deployment, args["policies"][deployment], reported)
+            report = cache_pages.report(deployment, args["policies"][deployment], reported)
         except cache_pages.NothingScanned as error:
             return {
                 "failed": True,
-                "msg": f"[CACHE_NO_INSTANCE_SCANNED] No instance of {deployment} could be walked. {error}.",
+                "msg": f"[CACHE_NO_INSTANCE_SCANNED] No instance of {deployment} could be scanned. {error}.",
             }
-        lines = list(cache_pages.lines(made))
+        lines = list(cache_pages.lines(report))
         if not self._task.check_mode:
             base = os.path.join(os.path.realpath(args["dir"]), deployment)
             try:
-                self._pages(made, base, args["template"])
-            except Exception as error:  # whatever it is, the walk must not have been for nothing
+                self._write_report(report, base, args["template"])
+            except Exception as error:  # print the report after any error, so that the scan is not wasted
                 for line in lines:
                     self._display.display(line)
-                why = f"{base}.html or {base}.json cannot be written: {type(error).__name__}: {error}"
-                return {"failed": True, "msg": f"[CACHE_REPORT_WRITE_FAILED] The report stands above. {why}"}
-            lines += ["", f"[CACHE_REPORT_WRITE] Written: {base}.html and {base}.json"]
+                reason = f"Cannot write {base}.html or {base}.json: {type(error).__name__}: {error}"
+                return {"failed": True, "msg": f"[CACHE_REPORT_WRITE_FAILED] The report is printed above. {reason}"}
+            lines += ["", f"[CACHE_REPORT_WRITE] Wrote {base}.html and {base}.json"]
         return {"changed": False, "report": lines}
 
-    def _pages(self, made, base, template):
-        _write(f"{base}.json", json.dumps(made, indent=2, ensure_ascii=False) + "\n")
-        page = cache_html.page(made, self._loader.get_real_file(self._find_needle("templates", template)))
+    def _write_report(self, report, base, template):
+        _write(f"{base}.json", json.dumps(report, indent=2, ensure_ascii=False) + "\n")
+        page = cache_html.page(report, self._loader.get_real_file(self._find_needle("templates", template)))
         _write(f"{base}.html", page)
 
 
 def _reported_by(result):
-    """What a host told; one that was not asked, or could not be, says why."""
+    """Return a host's scan result, or {why} with the reason if it has none."""
     if not result or result.get("skipped"):
-        return {"why": "[CACHE_HOST_EXCLUDED] it is not in this run (--limit)"}
+        return {"why": "[CACHE_HOST_EXCLUDED] --limit excludes the host"}
     if result.get("unreachable"):
-        return {"why": "[HOST_UNREACHABLE] its machine cannot be reached over SSH"}
+        return {"why": "[HOST_UNREACHABLE] the host is unreachable over SSH"}
     if result.get("failed"):
         return {"why": with_default("[CACHE_SCAN_FAILED]", result.get("msg", "the module failed"))}
     return result

@@ -1,28 +1,25 @@
-"""Find the deployment that is meant, then run the module of the same name on the hosts of it."""
+"""Select the deployment to report on, then run the module of the same name on its hosts."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
-    """`policies` and `instances` are those of cache_check; `deployment` may be empty where one alone has families.
-
-    Returns also `deployment` and `policy`, for the pages.
-    """
+    """Takes `policies` and `instances` from cache_check. `deployment` may be empty if only one has key families."""
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
         deployment, errors = cache_members.request("cache_report", args.pop("deployment"), policies)
-        for name, least in (("rate", 1000), ("seconds", 1)):
-            if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < least:
+        for name, minimum in (("rate", 1000), ("seconds", 1)):
+            if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < minimum:
                 errors.append(
-                    f"[VAR_OUT_OF_RANGE] cache_report_{name}: must be a whole number of at least {least}, "
+                    f"[VAR_OUT_OF_RANGE] cache_report_{name}: must be an integer of at least {minimum}, "
                     f"not {args[name]!r}"
                 )
         if errors:
             return {
                 "failed": True,
-                "msg": "\n".join(["[CACHE_REQUEST_INVALID] No server was asked.", *[f"- {text}" for text in errors]]),
+                "msg": "\n".join(["[CACHE_REQUEST_INVALID] No server was queried.", *[f"- {text}" for text in errors]]),
             }
         host = task_vars["inventory_hostname"]
         instance = instances.get(host, {})

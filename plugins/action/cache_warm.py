@@ -1,4 +1,4 @@
-"""Run the module of the same name until the families are filled, and print how far they are."""
+"""Run the module of the same name until cache warming finishes, and print its progress."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
@@ -7,11 +7,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import
 
 
 class ActionModule(Progress):
-    """Takes the module's options; `files` are those of families on the controller, which the host has already."""
+    """Takes the module's options. `files` is {family: path on the controller}; the host already has copies."""
 
     def execute(self, args, task_vars):
         if self._task.check_mode and not boolean(args.get("stop", False)):
-            # nothing is sent to the host but the first keys
+            # In check mode, send only the row count and the first keys to the host.
             args["samples"] = {name: _sample(args["families"][name], path) for name, path in args["files"].items()}
         return super().execute(args, task_vars)
 

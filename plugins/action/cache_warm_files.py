@@ -1,11 +1,11 @@
-"""Send a host the files that its key families are filled from, those alone that differ from what it has."""
+"""Upload the cache warming data files that are missing or outdated on a host."""
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import digest_of_file
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options; a file has `file`, its path on the controller, in place of the digest."""
+    """Takes the module's options. Each file has `file`, its path on the controller, instead of `sha256`."""
 
     def execute(self, args, task_vars):
         paths = {file["family"]: file["file"] for file in args["files"]}

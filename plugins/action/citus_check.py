@@ -1,4 +1,4 @@
-"""Validate the inventory of a Citus cluster, on the controller, before a machine is touched.
+"""Validate the Citus variables on the controller, before any host is changed.
 
 The model is imported here so that Ansible compiles it once, before it forks the workers.
 """
@@ -25,11 +25,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server im
 
 
 class ActionModule(InventoryCheck):
-    """Returns the nodes of the cluster, the coordinator first.
+    """Returns the nodes of the cluster, with the coordinator first.
 
-    `names` is the variable in which the verb of a removal is told what leaves; that is absent then.
-    With `machines`, also against what the hosts reported (the register `observed`); while their
-    version is being changed (`upgrading`), not against that.
+    `names` is the variable that contains the target of a removal; those nodes are returned as absent. With `machines`,
+    it also validates against the hosts' observations (the register `observed`). `upgrading` skips the comparison with
+    the installed version.
     """
 
     ROLE = "citus"
@@ -50,40 +50,50 @@ class ActionModule(InventoryCheck):
         claims = {} if variable else host_claims.of_citus(nodes, options)
         lost = []
         if self._task.args.get("machines"):
-            errors += self.find_bystanders(names, self._register())
+            errors += self.find_bystanders(names, self._get_register_name())
             if not errors:
-                errors, lost = self._check_data(self._cluster(nodes, options, target, claims)["nodes"])
-            observed = host_checks.observed(claims, self.vars["hostvars"], self._register(), "node")
-            more, risks = host_checks.of_citus(claims, observed, nodes)
-            more += [text for node in nodes for text in self._wrong(node)]
-            more += opt_in.find_refusals(self.inventory, self.vars["ansible_play_hosts_all"], [self._register()])
-            whys = {name: self._certificate_due(name) for name in claims}
-            more += certificates.moved_in_part("citus_ca_dir", [*whys.values()], sorted(self.left_out() & {*claims}))
+                errors, lost = self._check_data(self._describe_cluster(nodes, options, target, claims)["nodes"])
+            observed = host_checks.observed(claims, self.vars["hostvars"], self._get_register_name(), "node")
+            host_errors, risks = host_checks.of_citus(claims, observed, nodes)
+            host_errors += [text for node in nodes for text in self._find_node_errors(node)]
+            host_errors += opt_in.find_refusals(
+                self.inventory, self.vars["ansible_play_hosts_all"], [self._get_register_name()]
+            )
+            reasons = {name: self._get_renewal_reason(name) for name in claims}
+            host_errors += certificates.moved_in_part(
+                "citus_ca_dir", [*reasons.values()], sorted(self.left_out() & {*claims})
+            )
             no_ca, new_ca = certificates.check_presence(
-                nodes[0].authority, "citus_ca_dir", whys.items(), HOST_CA, nodes[0].values.get("citus_ca_certificate")
+                nodes[0].authority,
+                "citus_ca_dir",
+                reasons.items(),
+                HOST_CA,
+                nodes[0].values.get("citus_ca_certificate"),
             )
             if not boolean(self._task.args.get("upgrading", False)):
-                more += [text for node in nodes for text in self._version(node, options)]
-            errors, warnings = [*errors, *more, *no_ca], [*warnings, *risks, *new_ca]
+                host_errors += [text for node in nodes for text in self._check_version(node, options)]
+            errors, warnings = [*errors, *host_errors, *no_ca], [*warnings, *risks, *new_ca]
             if failed := cluster_model.find_failed_hosts(names, self.vars):
                 warnings.append(
                     f"[CITUS_NODE_FAILED] {', '.join(failed)} failed earlier in this play, so the role does not "
                     "configure any Citus node. Fix the failure, or exclude the host with --limit"
                 )
-        return errors, warnings, lambda: {**self._cluster(nodes, options, target, claims), "lost": lost}
+        return errors, warnings, lambda: {**self._describe_cluster(nodes, options, target, claims), "lost": lost}
 
     def _check_data(self, endpoints):
         args = self._task.args
-        observed = {node["host"]: self.inventory.get_result(node["host"], self._register()) for node in endpoints}
+        observed = {
+            node["host"]: self.inventory.get_result(node["host"], self._get_register_name()) for node in endpoints
+        }
         is_maintenance = args.get("names") or any(
             map(boolean, (args.get("upgrading", False), args.get("rotating", False)))
         )
         confirm = [str(target) for target in check_type_list(args.get("confirm") or [])]
         return data_safety.check(endpoints, observed, "maintenance" if is_maintenance else "converge", confirm)
 
-    def _cluster(self, nodes, options, target, claims):
-        gone = citus_removal.leaving(nodes, options, target)
-        states = {name: {"state": "absent"} for name in gone}
+    def _describe_cluster(self, nodes, options, target, claims):
+        leaving = citus_removal.leaving(nodes, options, target)
+        states = {name: {"state": "absent"} for name in leaving}
         endpoints = [{**node.endpoint(options), **states.get(node.name, {})} for node in nodes]
         cluster = {key: nodes[0].get(f"citus_{key}", options) for key in ("database", "role")}
         cluster.update(
@@ -98,41 +108,40 @@ class ActionModule(InventoryCheck):
     def _select_verifier(self, nodes):
         """Return the host that checks the cluster at the end of the run, or "" if repairs remain unapplied."""
         hosts = self.vars["ansible_play_hosts_all"]
-        observed = [self.inventory.get_result(name, self._register()) for name in hosts]
+        observed = [self.inventory.get_result(name, self._get_register_name()) for name in hosts]
         applies = self.applies_changes(("citus", "citus_topology", "citus_tables", "citus_configure"))
         return citus_due.first_node(nodes, hosts) if applies or citus_due.has_lasting_problem(observed) else ""
 
-    def _wrong(self, node):
-        """Yield what a host said that cannot work there, or that a run must not end."""
-        facts = self._facts(node)
+    def _find_node_errors(self, node):
+        """Yield the errors that a node reported, and an error if a restore is in progress on it."""
+        facts = self._get_facts(node)
         yield from (f"{text} [{node.name}]" for text in facts.get("wrong", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
             database = node.get("citus_database", citus_schema.options())
             yield (
-                f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored, and lets no client in; end that first: "
+                f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored and rejects clients. Finish the restore: "
                 f"playbooks/citus_restore.yml -e citus_restore={database} -e citus_restore_to=latest"
             )
 
-    def _version(self, node, options):
-        """Yield what a host says against the version of the inventory, which an upgrade alone changes."""
-        facts = self._facts(node)
+    def _check_version(self, node, options):
+        """Yield an error if the installed Citus version differs from citus_version. Only an upgrade changes it."""
+        facts = self._get_facts(node)
         other = node.other_version(facts["packages"], options) if facts else ""
         if other:
             version = node.get("citus_version", options)
             yield (
-                f"[CITUS_UPGRADE_REQUIRED] {label_of(node, 'citus_version')}: is {version}, and {node.name} has "
-                f"{other}; playbooks/citus_upgrade.yml brings all nodes to another version, "
-                "or write the one that is there"
+                f"[CITUS_UPGRADE_REQUIRED] {label_of(node, 'citus_version')}: is {version}, but {node.name} has "
+                f"{other}. Run playbooks/citus_upgrade.yml to upgrade all nodes, or set the installed version"
             )
 
-    def _certificate_due(self, name):
+    def _get_renewal_reason(self, name):
         """Return why a host needs a certificate: "" if it needs none, None if the host was not observed."""
-        report = self.find_report(name, self._register())
+        report = self.find_report(name, self._get_register_name())
         return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
-    def _facts(self, node):
-        return host_checks.facts_of(self.vars["hostvars"], node.name, self._register(), "node")
+    def _get_facts(self, node):
+        return host_checks.facts_of(self.vars["hostvars"], node.name, self._get_register_name(), "node")
 
-    def _register(self):
-        """Return the name under which hosts have reported what there is."""
+    def _get_register_name(self):
+        """Return the name of the register that contains the hosts' observations."""
         return self._task.args.get("observed", cluster_model.OBSERVED)

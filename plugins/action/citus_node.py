@@ -1,10 +1,10 @@
-"""Run the module of the same name until the shards have moved, and print how far they are."""
+"""Run the module of the same name until the shards have moved, and print its progress."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
 
 
 class ActionModule(Progress):
-    """Takes the module's options, those of the cluster in a mapping `cluster`."""
+    """Takes the module's options, with those that describe the cluster in the dictionary `cluster`."""
 
     def followed(self, args, task_vars):
         return super().followed({**args.pop("cluster", {}), **args}, task_vars)

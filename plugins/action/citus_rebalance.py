@@ -1,4 +1,4 @@
-"""Run the module of the same name until the shards have moved, and print how far they are."""
+"""Run the module of the same name until the shards have moved, and print its progress."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
 

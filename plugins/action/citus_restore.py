@@ -1,11 +1,11 @@
-"""Render the two states of pg_hba.conf and hand a phase of a restore to the module of the same name."""
+"""Render the normal and the restore-time pg_hba.conf, and run one phase of the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import rendered
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, those that all phases have in common in a mapping `restore`."""
+    """Takes the module's options, with those that all phases share in the dictionary `restore`."""
 
     def execute(self, args, task_vars):
         args = {**args.pop("restore"), **args}

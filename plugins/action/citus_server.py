@@ -1,11 +1,11 @@
-"""Render the files of a Citus node and hand them to the module of the same name."""
+"""Render the files of a Citus node and run the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options, those of the node in a mapping `node`; its files have `template` or `content`."""
+    """Takes the module's options, with the node's in the dictionary `node`. Files have `template` or `content`."""
 
     def execute(self, args, task_vars):
         args.update(module_args.node(self, task_vars, args.pop("node")))

@@ -1,4 +1,4 @@
-"""Hold the evidence of all hosts together, tell what is wrong, and write it for programs. On the controller alone."""
+"""Evaluate the evidence from all hosts, print the findings, and optionally write them as JSON. Contacts no host."""
 
 import json
 import os
@@ -8,7 +8,7 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_judgement
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import judge as doctor_evaluation
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 
@@ -31,7 +31,7 @@ class ActionModule(ReportingAction):
             "hosts": {host: doctor.describe_host(host) for host in hosts},
         }
         evidence = {host: _evidence(doctor.get_result("__doctor_probed", host)) for host in hosts}
-        findings = doctor_judgement.judge(want, evidence)
+        findings = doctor_evaluation.judge(want, evidence)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
             document = doctor_report.document(findings, evidence, when)
@@ -45,10 +45,10 @@ class ActionModule(ReportingAction):
 
 
 def _evidence(result):
-    """Return what a host told; its clock as the bounds of how far it is ahead of the controller's, in seconds."""
+    """Return a host's evidence. `clock` has the bounds of its clock offset from the controller, in seconds."""
     if "evidence" not in result:
         state = "unreachable" if result.get("unreachable") else "failed"
-        message = str(result.get("msg") or "it was not asked").strip().removeprefix("Task failed: ")
+        message = str(result.get("msg") or "the host was not probed").strip().removeprefix("Task failed: ")
         return {"state": state, "why": message.splitlines()[0][:300]}
     evidence = dict(result["evidence"])
     clock = evidence["machine"]["clock"]
@@ -57,7 +57,7 @@ def _evidence(result):
 
 
 def _inventory(task_vars):
-    """Return the options that name the inventory of this run."""
+    """Return the -i options of this run, for the commands in remedies."""
     sources = task_vars.get("ansible_inventory_sources") or []
     short = [min(source, os.path.relpath(source), key=len) for source in sources]
     return " ".join(f"-i {shlex.quote(source)}" for source in short)

@@ -1,4 +1,4 @@
-"""Validate the variables of the doctor, before a host is asked."""
+"""Validate the doctor's variables, before any host is contacted."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor  
 
 
 class ActionModule(InventoryCheck):
-    """Looks at all hosts of the play; `thresholds` are those that there are."""
+    """Validates all hosts of the play. `thresholds` contains the known thresholds."""
 
     ROLE = "doctor"
 

@@ -1,4 +1,4 @@
-"""Work out from the inventory what the host has, and let the module of the same name look at it."""
+"""Derive a host's expected services from the inventory, and probe them with the module of the same name."""
 
 import time
 
@@ -24,8 +24,9 @@ class ActionModule(ActionBase):
         sent = time.time()
         result = self._execute_module(module_args=want, task_vars=task_vars)
         if result.get("failed"):
-            # a finding and no failure; of a failure that failed_when takes back, Ansible keeps no reason
+            # Report this as a finding, not as a failure. Ansible discards the reason if failed_when overrides a
+            # failure.
             crashed = getattr(getattr(result.get("exception"), "event", None), "msg", "")
             return {"changed": False, "msg": str(result.get("msg") or crashed)}
-        # what the host's clock says lies between the two
+        # The host read its clock between these two times.
         return {**result, "sent": sent, "received": time.time()}

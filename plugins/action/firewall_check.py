@@ -1,11 +1,11 @@
-"""Validate what the inventory declares of the firewall, before a machine is touched."""
+"""Validate the firewall variables on the controller, before any host is changed."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors as firewall_doors
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import doors as firewall_ports
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall  # noqa: F401 - compiled before forking
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 
-# A server is guarded at both of its ports: a run may leave it at either, on the way to TLS and on the way back.
+# Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
 BESIDE = {
     "redis_port": ("redis_tls_port", redis_instance.Instance.tls_port),
     "redis_sentinel_port": ("redis_sentinel_tls_port", redis_instance.Instance.sentinel_tls_port),
@@ -32,25 +32,28 @@ class ActionModule(InventoryCheck):
             name: redis_instance.read(self.inventory, name)
             for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
         }
-        of_redis = ([instances[name] for name in self._groups["redis"]], [instances[name] for name in sentinel_hosts])
-        deployments = redis_deployments.deployments(*of_redis, redis_schema.options())
-        claims = host_claims.of_redis(*of_redis, deployments, redis_schema.options())
+        redis_hosts = (
+            [instances[name] for name in self._groups["redis"]],
+            [instances[name] for name in sentinel_hosts],
+        )
+        deployments = redis_deployments.deployments(*redis_hosts, redis_schema.options())
+        claims = host_claims.of_redis(*redis_hosts, deployments, redis_schema.options())
         names = dict.fromkeys([*instances, *(name for group in self._groups.values() for name in group)])
-        watched = self._watched(names, claims)
-        hosts = [self._host(name, instances.get(name), deployments, claims, watched) for name in names]
+        monitoring = self._describe_monitoring_ports(names, claims)
+        hosts = [self._read_host(name, instances.get(name), deployments, claims, monitoring) for name in names]
         options = role_files.options("firewall")
         # Application hosts are only clients: the role does not contact them.
         servers = self.inventory.servers
-        playing = servers.keys() & self.vars["ansible_play_hosts"]
+        play_hosts = servers.keys() & self.vars["ansible_play_hosts"]
 
-        def found():
-            machines = firewall_doors.doors(hosts, options, playing)
+        def build_result():
+            machines = firewall_ports.doors(hosts, options, play_hosts)
             return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
 
-        return firewall_doors.check(hosts, options), [], found
+        return firewall_ports.check(hosts, options), [], build_result
 
-    def _watched(self, names, claims):
-        """Return {host: {address, ports}} of what answers those who watch; nothing where nobody does."""
+    def _describe_monitoring_ports(self, names, claims):
+        """Return {host: {address, ports}} of the monitoring services, or {} if monitoring is disabled."""
         if not self._groups["monitoring"]:
             return {}
         hosts = [
@@ -68,35 +71,35 @@ class ActionModule(InventoryCheck):
         of_hosts = host_claims.of_monitoring(hosts, role_files.options("monitoring"))
         return {host.name: {"address": host.address(), "ports": of_hosts[host.name]["ports"]} for host in hosts}
 
-    def _host(self, name, instance, deployments, claims, watched):
+    def _read_host(self, name, instance, deployments, claims, monitoring):
         addresses, ports, networks = [self.inventory.machine(name)[0]], list(claims.get(name, {}).get("ports", [])), {}
         if instance:
             addresses += [instance.address(), instance.directives().get("bind-source-addr") or ""]
             for variable, port in [BESIDE[each["variable"]] for each in ports if each["variable"] in BESIDE]:
                 ports.append({"variable": variable, "port": port(instance, redis_schema.options()), "spare": True})
-        if name in watched:
-            addresses.append(watched[name]["address"])
-            ports += watched[name]["ports"]
+        if name in monitoring:
+            addresses.append(monitoring[name]["address"])
+            ports += monitoring[name]["ports"]
         if name in self._groups["citus"]:
-            # one that is to leave is there until it is empty
+            # A node that is being removed keeps serving until it is drained.
             node, options = citus_node.read(self.inventory, name), citus_schema.options()
             addresses.append(node.address())
             ports.append({"variable": "citus_port", "port": integer(node.get("citus_port", options), 5432)})
             networks = {"citus_port": _let_in_by(node)}
-        return firewall_doors.Host(
+        return firewall_ports.Host(
             name=name,
             machine=self.inventory.machine(name),
             addresses=addresses,
             ports=ports,
-            callers=self._callers(name, deployments),
+            callers=self._list_allowed_hosts(name, deployments),
             networks=networks,
             is_enabled=bool(self.inventory[name].get_opt_in("cistern_firewall")),
             **self.inventory.read(name, "firewall", ("firewall_",), ()),
         )
 
-    def _callers(self, name, deployments):
-        """Return {variable of a port: hosts that reach it} of a host."""
-        served, watched = (
+    def _list_allowed_hosts(self, name, deployments):
+        """Return {port variable: names of the hosts that may connect to that port} for a host."""
+        served, monitored = (
             [each for each in deployments.values() if name in {member["host"] for member in each[part]}]
             for part in ("nodes", "sentinels")
         )
@@ -106,7 +109,7 @@ class ActionModule(InventoryCheck):
             **dict.fromkeys(("redis_tls_port", "tls-port"), clients),
             "cluster-port": [node["host"] for each in served for node in each["nodes"]],
             **dict.fromkeys(
-                ("redis_sentinel_port", "redis_sentinel_tls_port"), [*_members(watched), *self._groups["app"]]
+                ("redis_sentinel_port", "redis_sentinel_tls_port"), [*_members(monitored), *self._groups["app"]]
             ),
             "citus_port": self._groups["citus"],
             **dict.fromkeys(monitoring_host.OF_THE_MACHINE, self._groups["monitoring"]),
@@ -118,7 +121,7 @@ def _members(deployments):
 
 
 def _let_in_by(node):
-    """Return the networks that pg_hba.conf lets in besides the nodes."""
+    """Return the client networks that pg_hba.conf allows in addition to the nodes."""
     rules = [rule for rule in node.values.get("citus_hba") or [] if isinstance(rule, dict)]
-    may = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]
-    return [*(node.values.get("citus_clients") or []), *may]
+    allowed = [rule["address"] for rule in rules if rule.get("address") and rule.get("method") != "reject"]
+    return [*(node.values.get("citus_clients") or []), *allowed]

@@ -1,4 +1,4 @@
-"""Validate what the inventory declares of monitoring, before a machine is touched."""
+"""Validate the monitoring variables on the controller, before any host is changed."""
 
 import re
 
@@ -25,8 +25,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 
 
 class ActionModule(InventoryCheck):
-    """Returns what each machine runs, the targets, and what is to be known of deployments, instances, key families and
-    holes of Redis.
+    """Returns each machine's exporters, the scrape targets, and the input of the alert rules.
+
+    That input describes the deployments, instances, key families and known Redis vulnerabilities.
     """
 
     ROLE = "monitoring"
@@ -35,19 +36,21 @@ class ActionModule(InventoryCheck):
         if errors := self._check_opt_in():
             return errors, [], None
         groups = self.vars["groups"]
-        instances = {name: self._instance(name) for name in groups.get("redis", [])}
+        instances = {name: self._read_instance(name) for name in groups.get("redis", [])}
         instances = {name: each for name, each in instances.items() if each.values.get("redis_deployment")}
-        sentinel_hosts = [instances.get(name) or self._instance(name) for name in groups.get("redis_sentinel", [])]
+        sentinel_hosts = [instances.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
         deployments = redis_deployments.deployments(list(instances.values()), sentinel_hosts, redis_schema.options())
         known = {**{each.name: each for each in sentinel_hosts}, **instances}
         levels = {name: each["tls"] for name, each in deployments.items()}
         sentinels = {
-            name: self._sentinel(known[name], levels[each["deployments"][0]])
+            name: self._format_sentinel_uri(known[name], levels[each["deployments"][0]])
             for name, each in redis_deployments.sentinels(deployments).items()
         }
         names = self.inventory.servers
         hosts = [
-            self._host(name, instances, sentinels, levels)._replace(shown=redis_certificates.shown(name, deployments))
+            self._read_host(name, instances, sentinels, levels)._replace(
+                shown=redis_certificates.shown(name, deployments)
+            )
             for name in names
         ]
         options = role_files.options("monitoring")
@@ -61,11 +64,11 @@ class ActionModule(InventoryCheck):
                 "claims": host_claims.of_monitoring(hosts, options),
                 "targets": monitoring_inventory.targets(hosts, options),
                 "prometheus_addresses": sorted({host.address() for host in hosts if host.watches}),
-                "deployments": [self._deployment(name, each, instances) for name, each in deployments.items()],
+                "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
-                "families": self._families(groups.get("redis", [])),
+                "families": self._list_families(groups.get("redis", [])),
                 "advisories": {**redis_advisories.load(), "date": str(redis_advisories.load()["date"])},
-                "open_buses": self._open_buses(names, deployments),
+                "open_buses": self._list_exposed_bus_hosts(names, deployments),
                 "backs_up_citus": any(host.node and host.node["backup"] for host in hosts),
             },
         )
@@ -84,17 +87,17 @@ class ActionModule(InventoryCheck):
             ]
         return []
 
-    def _open_buses(self, names, deployments):
-        """Return the hosts on machines where others than the nodes of a cluster reach its bus."""
+    def _list_exposed_bus_hosts(self, names, deployments):
+        """Return the hosts on machines whose cluster bus port is reachable from outside the cluster."""
         machines = {self.inventory.machine(name) for name in redis_advisories.open_buses(deployments)}
         return [name for name in names if self.inventory.machine(name) in machines]
 
-    def _instance(self, name):
-        """Return a host of Redis with what its machine has reported in this run: how far TLS is introduced there."""
+    def _read_instance(self, name):
+        """Return a Redis Instance, with its current TLS level if this run has observed the host."""
         reported = self.inventory.get_result(name, "__redis_observed") or self.inventory.get_result(name, "__observed")
         return redis_instance.read(self.inventory, name, observed=reported)
 
-    def _sentinel(self, instance, level):
+    def _format_sentinel_uri(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")
         address = monitoring_host.reachable(bind if isinstance(bind, list) else [])
         options = redis_schema.options()
@@ -102,7 +105,7 @@ class ActionModule(InventoryCheck):
             return f"rediss://{_named(instance, instance.sentinel_bind())}:{instance.sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
-    def _host(self, name, instances, sentinels, levels):
+    def _read_host(self, name, instances, sentinels, levels):
         instance, host_vars = instances.get(name), self.vars["hostvars"][name]
         level = levels.get(instance.values["redis_deployment"], redis_tls.OFF) if instance else ""
         machine, defined = self.inventory.machine(name), host_vars.select_defined(("redis_address", "citus_address"))
@@ -113,12 +116,12 @@ class ActionModule(InventoryCheck):
             **self.inventory.read(name, "monitoring", ("monitoring_",), monitoring_host.LAYERS),
             fallback=next(filter(None, addresses), machine[0]),
             watches=name in self.vars["groups"].get("monitoring", []),
-            instance=self._of_redis(instance, level) if instance else None,
-            sentinel=sentinels.get(name) if self._scrapes_sentinel(name) else None,
-            node=self._node(name) if name in self.vars["groups"].get("citus", []) else None,
+            instance=self._describe_redis_target(instance, level) if instance else None,
+            sentinel=sentinels.get(name) if self._is_sentinel_scraped(name) else None,
+            node=self._describe_citus_node(name) if name in self.vars["groups"].get("citus", []) else None,
         )
 
-    def _of_redis(self, instance, level):
+    def _describe_redis_target(self, instance, level):
         settings, options = instance.directives(), redis_schema.options()
         address = monitoring_host.reachable(instance.bind())
         uri = f"redis://{address}:{instance.get('redis_port', options)}"
@@ -131,11 +134,11 @@ class ActionModule(InventoryCheck):
             "snapshots": int(settings.get("save") not in (None, "", [])),
         }
 
-    def _scrapes_sentinel(self, name):
+    def _is_sentinel_scraped(self, name):
         read = self.inventory.read(name, "monitoring", ("monitoring_sentinels",), ())
         return boolean(read["values"].get("monitoring_sentinels", True), strict=False)
 
-    def _node(self, name):
+    def _describe_citus_node(self, name):
         node = citus_node.read(self.inventory, name)
         if node.get("citus_node_state", citus_schema.options()) == "absent":
             return None
@@ -143,11 +146,11 @@ class ActionModule(InventoryCheck):
         backup = bool(node.values.get("citus_backup"))
         return {**node.endpoint(citus_schema.options()), "database": database, "backup": backup}
 
-    def _deployment(self, name, deployment, instances):
+    def _describe_deployment(self, name, deployment, instances):
         members = [instances[node["host"]] for node in deployment["nodes"]]
         hosts = [each["host"] for each in deployment["sentinels"]]
         mode = modes.of_deployment(deployment)
-        scraped = mode.has_sentinels and all(map(self._scrapes_sentinel, hosts))
+        scraped = mode.has_sentinels and all(map(self._is_sentinel_scraped, hosts))
         schema = redis_schema.load()
         settings = {redis_directives.canonical(key, schema): value for key, value in members[0].directives().items()}
         return {
@@ -165,8 +168,8 @@ class ActionModule(InventoryCheck):
             "backup": bool(members[0].values.get("redis_backup")),
         }
 
-    def _families(self, names):
-        """Return {deployment, family, ttl} of each key family; what is wrong with them is told by cache_check."""
+    def _list_families(self, names):
+        """Return {deployment, family, ttl} for each key family. cache_check reports their errors."""
         baseline = cache_policy.BASELINE
         hosts = [
             cache_policy.Host(
@@ -187,5 +190,5 @@ class ActionModule(InventoryCheck):
 
 
 def _named(instance, bind):
-    """Return where a server of an instance's host is reached in the name that its certificate has for sure."""
+    """Return an address of the server that its certificate is certain to contain."""
     return monitoring_host.reachable(bind if all(map(is_loopback, bind)) else [str(instance.address())])

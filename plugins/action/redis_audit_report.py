@@ -1,4 +1,4 @@
-"""Put together what the instances of all deployments say of their users, for people and as a document."""
+"""Combine the ACL audits of all instances, print the report, and optionally write it as JSON."""
 
 import json
 import os
@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 
 
 def _before(path):
-    """Return the document of the audit before, {} where there is none."""
+    """Return the previous audit's JSON document, or {} if there is none."""
     try:
         with open(path, encoding="utf-8") as file:
             return json.load(file)
@@ -20,7 +20,7 @@ def _before(path):
 
 
 class ActionModule(ReportingAction):
-    """Reads what the module redis_audit has returned on each host, by the name of its register."""
+    """`audited` is the name of the register that contains each host's result of redis_audit."""
 
     def execute(self, args, task_vars):
         inventory = hostvars.resolve(self._templar, task_vars).inventory

@@ -1,4 +1,4 @@
-"""Validate the inventory of all Redis hosts, on the controller, before a machine is touched."""
+"""Validate the Redis variables of all hosts on the controller, before any host is changed."""
 
 import uuid
 
@@ -31,55 +31,65 @@ class ActionModule(InventoryCheck):
     ROLE = "redis"
 
     def validate(self):
-        playing = self.vars["ansible_play_hosts_all"]
-        # with --limit too, the neighbours of an instance count: their ports, their memory
+        play_hosts = self.vars["ansible_play_hosts_all"]
+        # Read all instances despite --limit: those on the same machine compete for ports and memory.
         groups = self.vars["groups"]
-        instances = [self._instance(name) for name in groups["redis"]]
+        instances = [self._read_instance(name) for name in groups["redis"]]
         known = {instance.name: instance for instance in instances}
-        sentinel_hosts = [known.get(name) or self._instance(name) for name in groups.get("redis_sentinel", [])]
+        sentinel_hosts = [known.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
         options = redis_schema.options()
         variable = self._task.args.get("names")
         target = self.vars.get(variable, "") if variable else None
-        leaves = variable == "redis_remove"
-        # several hosts of a cluster go at once, as its slots would else move more than once
-        targets = [each.strip() for each in str(target).split(",") if each.strip()] if leaves and target else [target]
-        staying, left = redis_deployments.split_removed(instances, sentinel_hosts, targets if leaves else [], options)
+        is_removal = variable == "redis_remove"
+        # Several cluster hosts can be removed in one run, so that slots move only once.
+        targets = (
+            [each.strip() for each in str(target).split(",") if each.strip()] if is_removal and target else [target]
+        )
+        staying, left = redis_deployments.split_removed(
+            instances, sentinel_hosts, targets if is_removal else [], options
+        )
         errors, warnings = redis_inventory.check(schema=redis_schema.load(), options=options, **staying)
         if variable:
-            everything = redis_deployments.deployments(instances, sentinel_hosts, options)
-            among = modes.DIVIDED if variable == "redis_rebalance" else None
+            all_deployments = redis_deployments.deployments(instances, sentinel_hosts, options)
+            allowed_modes = modes.DIVIDED if variable == "redis_rebalance" else None
             for each in targets:
-                errors += redis_deployments.validate_target(variable, each, everything, hosts=leaves, modes=among)
+                errors += redis_deployments.validate_target(
+                    variable, each, all_deployments, hosts=is_removal, modes=allowed_modes
+                )
         if variable == "redis_rotate":
-            applications = {name: uses.get("app_env_deployment") for name, uses in self._applications().items()}
-            errors += redis_deployments.rotated_in_part(target, everything, applications, playing)
-        errors += redis_users.missed(redis_deployments.by_deployment(instances), self._applications)
+            applications = {name: uses.get("app_env_deployment") for name, uses in self._read_applications().items()}
+            errors += redis_deployments.rotated_in_part(target, all_deployments, applications, play_hosts)
+        errors += redis_users.missed(redis_deployments.by_deployment(instances), self._read_applications)
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
             errors += redis_deployments.find_split_by_serial(
                 staying["deployments"], batch, self.vars["ansible_play_hosts"]
             )
-        if leaves:
-            errors += redis_clusters.left_alone(staying["deployments"], playing)
+        if is_removal:
+            errors += redis_clusters.left_alone(staying["deployments"], play_hosts)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *redis_inventory.sentinels_alone(*remaining)]
         reached = (*remaining[:2], redis_deployments.linked(staying["deployments"]))
         claims = {} if variable else host_claims.of_redis(*reached, options)
         if self._task.args.get("machines"):
-            observed = host_checks.observed(claims, self.vars["hostvars"], self._register())
-            more, risks = host_checks.of_redis(claims, observed, *reached)
-            errors, warnings = [*errors, *more], [*warnings, *risks]
-            self._clusters, wrong, risks = redis_clusters.differing(staying["deployments"], self._observed())
-            errors += opt_in.find_refusals(self.inventory, playing, [self._register()])
+            observed = host_checks.observed(claims, self.vars["hostvars"], self._get_register_name())
+            host_errors, risks = host_checks.of_redis(claims, observed, *reached)
+            errors, warnings = [*errors, *host_errors], [*warnings, *risks]
+            self._clusters, cluster_errors, risks = redis_clusters.differing(
+                staying["deployments"], self._collect_observations()
+            )
+            errors += opt_in.find_refusals(self.inventory, play_hosts, [self._get_register_name()])
             members = [node["host"] for each in reached[2].values() for node in each["nodes"]]
-            errors += self.find_bystanders(members, self._register())
-            errors += stopped_members.find_refusals(staying["deployments"], self._observed())
+            errors += self.find_bystanders(members, self._get_register_name())
+            errors += stopped_members.find_refusals(staying["deployments"], self._collect_observations())
             steps = redis_tls.on_the_way(redis_deployments.by_deployment(staying["instances"]), staying["deployments"])
-            in_part = redis_certificates.moved_in_part(staying["deployments"], self._observed(), self.left_out())
+            partial_ca_change = redis_certificates.moved_in_part(
+                staying["deployments"], self._collect_observations(), self.left_out()
+            )
             lost, new = self._check_authorities(servers, staying["deployments"])
-            errors, warnings = [*errors, *wrong, *in_part, *lost], [*warnings, *risks, *steps, *new]
+            errors, warnings = [*errors, *cluster_errors, *partial_ca_change, *lost], [*warnings, *risks, *steps, *new]
             errors += rollout.find_obstacles(
-                staying["instances"], staying["deployments"], self._observed(), self.left_out()
+                staying["instances"], staying["deployments"], self._collect_observations(), self.left_out()
             )
         return (
             errors,
@@ -88,7 +98,7 @@ class ActionModule(InventoryCheck):
                 # Identifies the first check, so that a later play does not use this play's result of the second.
                 "id": self.vars["__redis_check"]["id"] if self._task.args.get("machines") else uuid.uuid4().hex,
                 "machines": redis_inventory.machines(
-                    {each.name: each for each in [*instances, *sentinel_hosts]}.values(), playing
+                    {each.name: each for each in [*instances, *sentinel_hosts]}.values(), play_hosts
                 ),
                 "deployments": staying["deployments"],
                 "sentinels": redis_deployments.sentinels(staying["deployments"]),
@@ -97,47 +107,48 @@ class ActionModule(InventoryCheck):
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
                 "unjudged": [each.name for each in servers if redis_advisories.is_unjudged(each)],
-                "due": self._due(*remaining) if self._task.args.get("machines") else {},
+                "due": self._select_changes(*remaining) if self._task.args.get("machines") else {},
             },
         )
 
-    def _register(self):
-        """Return the name under which hosts have reported what there is."""
+    def _get_register_name(self):
+        """Return the name of the register that contains the hosts' observations."""
         return self._task.args.get("observed", "__redis_observed")
 
-    def _observed(self):
+    def _collect_observations(self):
         """Return {host: observation} for the hosts that run the role, and for those that have dropped out."""
         active = {*self.vars["ansible_play_hosts"]}
         results = {
-            name: self.inventory.get_result(name, self._register()) for name in self.vars["ansible_play_hosts_all"]
+            name: self.inventory.get_result(name, self._get_register_name())
+            for name in self.vars["ansible_play_hosts_all"]
         }
         return {name: result for name, result in results.items() if result or name not in active}
 
-    def _due(self, instances, sentinel_hosts, deployments):
+    def _select_changes(self, instances, sentinel_hosts, deployments):
         names = {each.name for each in [*instances, *sentinel_hosts]}
-        observed = {name: found for name, found in self._observed().items() if name in names}
+        observed = {name: found for name, found in self._collect_observations().items() if name in names}
         found = due([each for each in instances if each.name in observed], deployments, observed, self._clusters)
         applies = self.applies_changes(("redis", "redis_configure", "redis_sentinel"))
         hosts = sorted({*found["instances"], *found["sentinels"]})
         found["moved_primaries"] = rollout.find_moved_primaries(deployments, observed)
-        found["unreachable"] = [name for name in observed if not self.find_report(name, self._register())]
+        found["unreachable"] = [name for name in observed if not self.find_report(name, self._get_register_name())]
         found["verify"] = select_verifiers(deployments, observed, found, applies)
         others = [name for name, result in observed.items() if any(result.get("due", {}).values())]
         return {**found, "hosts": hosts, "active": sorted({*hosts, *others, *found["verify"]})}
 
     def _check_authorities(self, servers, deployments):
-        reports = {each.name: self.find_report(each.name, self._register()) for each in servers}
+        reports = {each.name: self.find_report(each.name, self._get_register_name()) for each in servers}
         authorities = {each.name: each.locate_authority() for each in servers}
         reached = {name: report for name, report in reports.items() if report}
         return redis_certificates.check_presence(deployments, authorities, reached)
 
-    def _applications(self):
-        """Return {host: what it says of the deployment that it uses}."""
+    def _read_applications(self):
+        """Return {host: {app_env_deployment, app_env_redis_user}} for the application hosts."""
         names = ("app_env_deployment", "app_env_redis_user")
         hosts = self.vars["groups"].get("app", [])
         return {name: self.inventory.read(name, "app_env", names, ())["values"] for name in hosts}
 
-    def _instance(self, name):
-        reported = self.inventory.get_result(name, self._register())
+    def _read_instance(self, name):
+        reported = self.inventory.get_result(name, self._get_register_name())
         facts = reported.get("facts") if self._task.args.get("machines") else None
         return redis_instance.read(self.inventory, name, facts, reported)

@@ -1,4 +1,4 @@
-"""Run the module of the same name until the cluster is what the inventory declares, and print how far its slots are."""
+"""Run the module of the same name until the cluster matches the inventory, and print slot migration progress."""
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import Progress
 

@@ -1,4 +1,4 @@
-"""Validate the request of a switchover, then run the module of the same name."""
+"""Validate a switchover request, then run the module of the same name."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
@@ -8,7 +8,7 @@ KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
 
 
 class ActionModule(ReportingAction):
-    """Takes the module's options; `deployment` is a name, to be found in `deployments`."""
+    """Takes the module's options, except that `deployment` is a key of the dictionary `deployments`."""
 
     _requires_connection = False
 
@@ -21,19 +21,19 @@ class ActionModule(ReportingAction):
 
 
 def problems(deployments, name, to):
-    """Yield what is wrong with the request."""
-    wrong = list(redis_deployments.validate_target("redis_failover", name, deployments, modes=modes.LINKED))
-    yield from wrong
-    if wrong:
+    """Yield the errors in a switchover request."""
+    errors = list(redis_deployments.validate_target("redis_failover", name, deployments, modes=modes.LINKED))
+    yield from errors
+    if errors:
         return
     hosts = [node["host"] for node in deployments[name]["nodes"]]
     if not to and modes.of_deployment(deployments[name]).has_slots:
         yield (
-            f"[VAR_MISSING] redis_failover_to: is missing; {name} has a primary for each shard: write the replica "
-            "that takes over"
+            f"[VAR_MISSING] redis_failover_to: is required, because {name} has one primary per shard. Set it to the "
+            "replica to promote"
         )
     if to and to not in hosts:
         yield (
-            f"[SWITCHOVER_UNKNOWN_TARGET] redis_failover_to: {to} is no host of {name}; write one of "
-            f"{', '.join(hosts)}, or none for the best"
+            f"[SWITCHOVER_UNKNOWN_TARGET] redis_failover_to: {to} is not a host of {name}. Use one of "
+            f"{', '.join(hosts)}, or omit it to promote the best replica"
         )

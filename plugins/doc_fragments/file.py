@@ -1,34 +1,34 @@
-"""Options of modules that write files: how a file is told to them."""
+"""Documentation of the options that describe managed files."""
 
 _FILE = """
-      path: {description: Where it goes., type: path, required: true}
-      owner: {description: Its owner., type: str, required: true}
-      group: {description: Its group., type: str, required: true}
-      mode: {description: Its mode in four octal digits., type: str, required: true}
+      path: {description: Path on the host., type: path, required: true}
+      owner: {description: Owner of the file., type: str, required: true}
+      group: {description: Group of the file., type: str, required: true}
+      mode: {description: Permissions as four octal digits., type: str, required: true}
 """
 _TEXT = """
-      content: {description: The text., type: str}
-      absent: {description: Whether it must not be there., type: bool, default: false}
+      content: {description: Content of the file., type: str}
+      absent: {description: Whether to remove the file., type: bool, default: false}
 """
 _SECRET = """
-      secret_content: {description: "The text, where it holds a secret; no diff is shown.", type: str}
+      secret_content: {description: Content that contains a secret. No diff is shown., type: str}
 """
 _UNIT = """
-      unit: {description: Takes effect when the unit restarts., type: bool, default: false}
-      manager: {description: "Read by systemd itself, so that nobody restarts for it.", type: bool, default: false}
+      unit: {description: Whether a change requires a restart of the unit., type: bool, default: false}
+      manager: {description: Whether a change requires only a daemon-reload., type: bool, default: false}
 """
 
 
 class ModuleDocFragment:
-    # with a type each: sanity reads those without one, and knows no text that is put together
-    # a file of settings that has passwords in it
+    # Keep the annotations: ansible-test sanity parses unannotated fragments and cannot evaluate f-strings.
+    # A configuration file that contains passwords.
     SECRET_CONF: str = f"""
 options:
   conf:
     type: dict
     required: true
     suboptions: {_FILE}
-      secret_content: {{description: The text., type: str, required: true}}
+      secret_content: {{description: Content of the file., type: str, required: true}}
 """
     CONF: str = f"""
 options:
@@ -60,12 +60,12 @@ options:
     elements: dict
     default: []
     suboptions: {_FILE} {_TEXT} {_UNIT}
-      unless_container: {{description: Whether it is absent in a container., type: bool, default: false}}
+      unless_container: {{description: Whether to omit the file in a container., type: bool, default: false}}
 """
     ANY: str = f"""
 options:
   files:
-    description: The files; without content it is a folder.
+    description: The files to manage. An entry without content is a directory.
     type: list
     elements: dict
     required: true

@@ -1,15 +1,15 @@
-"""Options of modules that talk to PostgreSQL on its own machine."""
+"""Documentation of the options for connecting to the local PostgreSQL server."""
 
 
 class ModuleDocFragment:
     DOCUMENTATION = """
 options:
-  database: {description: The database., type: str, required: true}
+  database: {description: Database to connect to., type: str, required: true}
   port: {description: Port of the server., type: int, default: 5432}
-  socket_dir: {description: Folder of the server's socket., type: path, default: /var/run/postgresql}
-  user: {description: "Role to connect as, and the OS user that may.", type: str, default: postgres}
+  socket_dir: {description: Directory of the server's Unix socket., type: path, default: /var/run/postgresql}
+  user: {description: Database role and operating system user for peer authentication., type: str, default: postgres}
 """
-    # how shards are moved, and how it is followed
+    # Options for moving shards and polling the progress.
     MOVES = """
 options:
   shard_transfer_mode:
@@ -17,6 +17,6 @@ options:
     type: str
     choices: [auto, force_logical, block_writes]
     default: auto
-  seconds: {description: How long shard moves may take., type: int, default: 3600}
-  poll: {description: After how many seconds a run returns to tell how far the moves are., type: int, default: 5}
+  seconds: {description: Timeout for the shard moves in seconds., type: int, default: 3600}
+  poll: {description: Seconds after which the module returns to report progress., type: int, default: 5}
 """

@@ -1,22 +1,22 @@
 ---
 DOCUMENTATION:
   name: alternative_name
-  short_description: An address as a certificate names it
+  short_description: Format an address as a subject alternative name
   description:
-    - As a subject alternative name.
+    - Returns the subject alternative name (SAN) of a certificate for an IP address or a host name.
   author: Cistern (@cistern)
   version_added: 0.1.0
   options:
     _input:
-      description: An address or a name.
+      description: An IP address or a host name.
       type: str
       required: true
 EXAMPLES: |
-  - name: Show the name of a certificate
+  - name: Show the subject alternative name of an address
     ansible.builtin.debug:
       msg: "{{ '192.0.2.1' | cistern.core.alternative_name }}"
 RETURN:
   _value:
-    description: With C(IP:) or C(DNS:) in front.
+    description: The input with the prefix C(IP:) or C(DNS:).
     type: str
     sample: IP:192.0.2.1

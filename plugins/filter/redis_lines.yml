@@ -1,9 +1,9 @@
 ---
 DOCUMENTATION:
   name: redis_lines
-  short_description: The lines of redis.conf
+  short_description: Format settings as lines of redis.conf
   description:
-    - Settings as the inventory spells them become lines as the server reads them. Null leaves one out.
+    - Converts a dictionary of directives to redis.conf syntax. A directive whose value is null is omitted.
   author: Cistern (@cistern)
   version_added: 0.1.0
   options:
@@ -12,14 +12,14 @@ DOCUMENTATION:
       type: dict
       required: true
 EXAMPLES: |
-  - name: Show the lines
+  - name: Show settings as lines of redis.conf
     ansible.builtin.debug:
       msg: "{{ settings | cistern.core.redis_lines }}"
     vars:
       settings: {maxmemory: 4gb, appendonly: true, save: ['3600 1', '300 100']}
 RETURN:
   _value:
-    description: The lines.
+    description: The lines of redis.conf.
     type: list
     elements: str
     sample:

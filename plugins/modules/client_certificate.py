@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""What a program shows to servers that ask for a certificate: why another one is due, and a new one put in place."""
+"""Check whether a client certificate needs renewal, or install a new one."""
 
 import os
 import typing
@@ -9,24 +9,25 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 
 DOCUMENTATION = r"""
 module: client_certificate
-short_description: Look after the certificate that a program shows to servers
+short_description: Check or install a TLS client certificate
 description:
-  - Tells why a new one is due; or puts it in place together with its key, which was made beside the present one with
-    C(.new), one right after the other, as the program may connect at any time.
+  - Without O(content), reports whether the certificate needs renewal.
+  - With O(content), installs the certificate together with its key, which must exist at O(key) with the suffix C(.new).
+    The two files are replaced in immediate succession, because the client may connect at any time.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   certificate: {description: Path of the certificate., type: path, required: true}
-  key: {description: Path of its key., type: path, required: true}
-  authority: {description: "The certificate of the CA that signs, in PEM.", type: str, default: ''}
-  common_name: {description: Whom it has to name., type: str, default: ''}
-  days_left: {description: For how many days it has to last., type: int, default: 30}
-  rotate: {description: Whether a new one is due in any case., type: bool, default: false}
-  content: {description: "The new certificate, in PEM; without it nothing is changed.", type: str, default: ''}
-  owner: {description: User and group whom both belong to., type: str, default: root}
+  key: {description: Path of the private key., type: path, required: true}
+  authority: {description: PEM certificate of the signing CA., type: str, default: ''}
+  common_name: {description: Common name that the certificate must have., type: str, default: ''}
+  days_left: {description: Minimum remaining validity in days., type: int, default: 30}
+  rotate: {description: Whether to require renewal even if the certificate is valid., type: bool, default: false}
+  content: {description: The new PEM certificate. Nothing is changed if it is empty., type: str, default: ''}
+  owner: {description: User and group that own both files., type: str, default: root}
 """
 EXAMPLES = r"""
-- name: Look whether the application has a certificate that lasts
+- name: Check whether the application's client certificate needs renewal
   cistern.core.client_certificate:
     certificate: /etc/ssl/cistern-redis/cache/application.crt
     key: /etc/ssl/cistern-redis/cache/application.key
@@ -35,7 +36,7 @@ EXAMPLES = r"""
   register: found
 """
 RETURN = r"""
-why: {description: "Why a new one is due, as a part of a sentence; empty where none is.", type: str, returned: always}
+why: {description: The reason for renewal. Empty if the certificate is valid., type: str, returned: always}
 """
 
 SPEC = {
@@ -51,7 +52,7 @@ SPEC = {
 
 
 def main():
-    os.umask(0o022)  # the session's may keep the program from what is made for it
+    os.umask(0o022)  # a stricter inherited umask could make new files unreadable for the client
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = typing.cast("certificate.Certificate", module.params)
     if not module.params["content"]:

@@ -1,25 +1,27 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action firewall_check, which runs on the controller and has no module."""
+"""Documentation of the action plugin firewall_check, which runs on the controller."""
 
 DOCUMENTATION = r"""
 module: firewall_check
-short_description: Validate what the inventory declares of the firewall, and work out who reaches which port
+short_description: Validate the firewall variables and compute the allowed sources of each port
 description:
-  - Runs on the controller, before a machine is touched. All errors are reported at once.
-  - Looks at all hosts of Redis, Sentinel, Citus and the application, whatever hosts a run is limited to.
+  - Runs on the controller, before any host is changed. All errors are reported together.
+  - Covers all Redis, Sentinel, Citus and application hosts, regardless of C(--limit).
 author: Cistern (@cistern)
 version_added: 0.2.0
 options: {}
 """
 EXAMPLES = r"""
-- name: Validate the inventory of the firewall
+- name: Validate the firewall variables
   cistern.core.firewall_check:
   register: __firewall_check
   run_once: true
 """
 RETURN = r"""
 machines:
-  description: "Of each host C(is_owner), whether it acts for its machine, and C(doors): C(port), C(what), C(networks)."
+  description:
+    - For each host, C(is_owner) is true if it applies the rules for its machine.
+    - C(doors) lists the protected ports, each with C(port), the description C(what), and the allowed C(networks).
   type: dict
   returned: always
 """

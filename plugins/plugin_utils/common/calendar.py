@@ -1,4 +1,4 @@
-"""Times at which systemd does something: what of an OnCalendar can be told without asking it."""
+"""Validate systemd OnCalendar expressions on the controller, without running systemd."""
 
 import re
 
@@ -13,5 +13,5 @@ _CALENDAR = re.compile(
 
 
 def is_calendar(text):
-    """Whether a text looks like an OnCalendar; the host's systemd has the last word."""
+    """Whether a string looks like an OnCalendar expression. systemd on the host makes the final check."""
     return bool(text) and text == text.strip() and bool(_CALENDAR.fullmatch(text))

@@ -1,7 +1,7 @@
-"""Certificates, and the CAs that sign them, as they lie on the controller.
+"""Read and validate the certificate authorities (CAs) on the controller.
 
-A CA has a folder: `ca.crt`, the one that signs, its `ca.key`, and `trusted/*.crt`, those that count beside it while
-servers move from one to another.
+A CA directory contains the signing certificate `ca.crt`, its key `ca.key`, and `trusted/*.crt`: additional CAs that are
+trusted during a CA rotation.
 
 The variables <role>_ca_certificate and <role>_ca_key replace `ca.crt` and `ca.key`; the rest of the directory still
 applies. The parameters `certificate` and `key` are their values, or "".
@@ -15,7 +15,7 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import LEFT, LOST, OTHER_CA
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 
-# So long before a CA ends, runs tell of it.
+# Runs warn this many days before a CA expires.
 DAYS_BEFORE = 90
 # Ansible parses every file in an inventory directory, except for names that start with a dot.
 DEFAULT_PARENT, PREVIOUS_PARENT = ".cistern-pki", "pki"
@@ -47,8 +47,8 @@ def check_presence(folder, variable, reports, host_copy, certificate=""):
     `reports` are (host, reason for a new certificate) for all servers that use the CA. The reason is None for a host
     that was not observed. `host_copy` is the path of ca.crt on the hosts.
     """
-    holders = ", ".join(dict.fromkeys(host for host, why in reports if why in (LOST, LEFT)))
-    unchecked = ", ".join(dict.fromkeys(host for host, why in reports if why is None))
+    holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (LOST, LEFT)))
+    unchecked = ", ".join(dict.fromkeys(host for host, reason in reports if reason is None))
     if holders and certificate:
         return [
             f"[TLS_CA_LOST] {variable.replace('_dir', '_certificate')}: is not the CA that signed the certificates of "
@@ -61,7 +61,7 @@ def check_presence(folder, variable, reports, host_copy, certificate=""):
             f"A different CA would lock out clients and peers. Restore the directory. If the key is lost, copy "
             f"{host_copy} from a host into it and replace the CA (docs/certificate-authority.md)"
         ], []
-    if certificate or pathlib.Path(folder, "ca.crt").is_file() or all(why is None for _host, why in reports):
+    if certificate or pathlib.Path(folder, "ca.crt").is_file() or all(reason is None for _host, reason in reports):
         return [], []
     if unchecked:
         return [
@@ -76,7 +76,7 @@ def check_presence(folder, variable, reports, host_copy, certificate=""):
 
 
 def alternative_name(address):
-    """Return an address as a certificate names it."""
+    """Return an IP address or host name as a subject alternative name: "IP:..." or "DNS:..."."""
     try:
         return f"IP:{ipaddress.ip_address(address)}"
     except ValueError:
@@ -84,12 +84,12 @@ def alternative_name(address):
 
 
 def text_of(path):
-    """Return the text of a file of the controller, with one line break at its end."""
+    """Return the content of a file on the controller, with exactly one trailing newline."""
     return pathlib.Path(path).read_text(encoding="utf-8").rstrip("\n") + "\n"
 
 
 def signing_authority(folder, certificate=""):
-    """Return the certificate of the CA that signs; '' where it is not on the controller, or not there yet."""
+    """Return the PEM certificate of the signing CA, or "" if the controller does not have it."""
     if certificate:
         return certificate.rstrip("\n") + "\n"
     path = pathlib.Path(folder, "ca.crt")
@@ -97,36 +97,36 @@ def signing_authority(folder, certificate=""):
 
 
 def trusted_authorities(folder):
-    """Return the certificates of CAs that are trusted beside the one that signs, in the order of their names."""
+    """Return the concatenated PEM certificates in trusted/, sorted by file name."""
     return "".join(map(text_of, _beside(folder)))
 
 
 def problems(folder, variable, passphrase="", certificate="", key=""):
-    """Yield what is wrong with the files and variables of a CA, as sentences; `variable` names its folder.
+    """Yield the errors in the files and variables of a CA. `variable` is the name of the directory's variable.
 
-    A server that is given a damaged one lets nobody in any more. What is not there is not missed here.
+    A server with a corrupt CA file rejects all clients. Missing files are not errors here.
     """
     own, key_file = pathlib.Path(folder, "ca.crt"), pathlib.Path(folder, "ca.key")
     if pathlib.Path(folder).is_file():
-        yield f"[TLS_CA_DIR_IS_FILE] {variable}: {folder} is a file; write the folder that it is in"
+        yield f"[TLS_CA_DIR_IS_FILE] {variable}: {folder} is a file. Set the variable to the directory that contains it"
     for path in misnamed([*pathlib.Path(folder).glob("ca.*"), *pathlib.Path(folder).glob("trusted/*")]):
-        yield f"[TLS_FILE_MISNAMED] {variable}: {path} is not read by this name; call it {path.stem}.crt"
-    there = [path for path in [own, *_beside(folder)] if path.exists()]
-    wrong = [path for path in there if not is_whole(path)]
-    for path in wrong:
-        yield f"[TLS_CA_UNREADABLE] {variable}: {path} is damaged, or no certificate in PEM; put that file there again"
-    for path in there:
-        if path not in wrong and has_key(path):
+        yield f"[TLS_FILE_MISNAMED] {variable}: {path} is ignored because of its name. Rename it to {path.stem}.crt"
+    existing = [path for path in [own, *_beside(folder)] if path.exists()]
+    corrupt = [path for path in existing if not is_whole(path)]
+    for path in corrupt:
+        yield f"[TLS_CA_UNREADABLE] {variable}: {path} is corrupt or is not a PEM certificate. Restore the file"
+    for path in existing:
+        if path not in corrupt and has_key(path):
             yield (
-                f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} has a private key, which every host would get to read; "
-                "take that out of it"
+                f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} contains a private key, which would be copied to every "
+                "host. Remove the key from the file"
             )
     if certificate or key:
-        files = {path: text_of(path) for path in there if path not in wrong}
+        files = {path: text_of(path) for path in existing if path not in corrupt}
         if error := _check_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
             yield error
-    elif own not in wrong and own.exists():
-        text = _cannot_sign(text_of(own), "".join(text_of(path) for path in there if path not in wrong))
+    elif own not in corrupt and own.exists():
+        text = _cannot_sign(text_of(own), "".join(text_of(path) for path in existing if path not in corrupt))
         if text:
             yield with_prefix(f"{variable}: {own}", text)
         text = key_file.exists() and _wrong_key(own, key_file, str(passphrase), variable.replace("_dir", "_passphrase"))
@@ -157,7 +157,7 @@ def _check_variables(prefix, certificate, key, passphrase, own, files):
 
 
 def _check_key_variable(prefix, certificate, key, passphrase):
-    """Unlike _wrong_key(), work in memory: the ssl module reads keys only from files."""
+    """Unlike _check_key_file(), work in memory: the ssl module reads keys only from files."""
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
@@ -195,15 +195,15 @@ def risks(folder, variable, is_default=False, certificate=""):
     subject = f"{variable.replace('_dir', '_certificate')}: the CA" if certificate else f"{variable}: {path}"
     text = certificate or (text_of(path) if is_whole(path) else "")
     authority = _first_of(text) if text and _is_pem(text) else None
-    ends = authority and _seconds(authority["notAfter"])
-    if ends and 0 < ends - time.time() < DAYS_BEFORE * 24 * 3600:
+    expiry = authority and _seconds(authority["notAfter"])
+    if expiry and 0 < expiry - time.time() < DAYS_BEFORE * 24 * 3600:
         yield (
-            f"[TLS_CA_EXPIRING] {subject} ends on {_day(ends)}, and what it has signed with it; "
-            "move to another CA before"
+            f"[TLS_CA_EXPIRING] {subject} expires on {_day(expiry)}, which invalidates all certificates that it has "
+            "signed. Replace the CA before then"
         )
     if authority and not _has_key_usage(text):
-        why = "does not say what its key is for, and clients on Python 3.13 refuse what it has signed"
-        yield (f"[TLS_CA_NO_KEY_USAGE] {subject} {why}; move to another CA, which has keyUsage: keyCertSign, cRLSign")
+        reason = "has no keyUsage extension, so clients on Python 3.13 reject the certificates that it signs"
+        yield f"[TLS_CA_NO_KEY_USAGE] {subject} {reason}. Replace it with a CA that has keyUsage: keyCertSign, cRLSign"
 
 
 def _warn_of_previous_default(folder, variable):
@@ -219,21 +219,20 @@ def _warn_of_previous_default(folder, variable):
     )
 
 
-def moved_in_part(variable, whys, left_out):
-    """Yield what is wrong where servers get certificates of another CA, and hosts that they speak to are `left_out`.
+def moved_in_part(variable, reasons, left_out):
+    """Yield an error if servers move to a new CA while --limit excludes their peers (`left_out`).
 
-    `whys` are why those in the run are due one. Links that stand would go on, and fail at their next connection.
+    `reasons` are the renewal reasons of the hosts in the run. Open connections would survive, but new ones would fail.
     """
-    if OTHER_CA in whys and left_out:
+    if OTHER_CA in reasons and left_out:
         yield (
-            f"[TLS_CA_CHANGE_PARTIAL] {variable}: this run moves to another CA, "
-            f"and --limit leaves out {', '.join(left_out)}, which may not "
-            "trust that; run it for them too"
+            f"[TLS_CA_CHANGE_PARTIAL] {variable}: this run switches to a new CA, but --limit excludes "
+            f"{', '.join(left_out)}, which may not trust it. Include these hosts"
         )
 
 
 def _has_key_usage(text):
-    """Whether a CA has what RFC 5280 asks for, and VERIFY_X509_STRICT of OpenSSL with it."""
+    """Whether a CA has the keyUsage extension, which RFC 5280 and OpenSSL's VERIFY_X509_STRICT require."""
     from cryptography import x509
 
     try:
@@ -244,22 +243,22 @@ def _has_key_usage(text):
 
 
 def misnamed(paths):
-    """Return those that are certificates by their ending, and not by the one that is read here."""
-    endings = (".crt", ".pem", ".cer", ".cert")
+    """Return the paths that have a certificate extension other than .crt and no .crt counterpart."""
+    extensions = (".crt", ".pem", ".cer", ".cert")
     return [
         path
         for path in sorted(paths)
-        if path.suffix != ".crt" and path.suffix.lower() in endings and not path.with_suffix(".crt").exists()
+        if path.suffix != ".crt" and path.suffix.lower() in extensions and not path.with_suffix(".crt").exists()
     ]
 
 
 def has_key(path):
-    """Whether a file of certificates has a private key, too, as those that some servers read."""
+    """Whether a certificate file also contains a private key, as combined PEM files do."""
     return "PRIVATE KEY-----" in text_of(path)
 
 
 def is_whole(path):
-    """Whether a file has certificates, and each of them can be read, as servers do it."""
+    """Whether a file contains certificates and OpenSSL can load all of them."""
     try:
         return _is_pem(text_of(path))
     except (OSError, ValueError):
@@ -271,7 +270,7 @@ def _is_pem(text):
 
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
-    # also where it has letters that programs on hosts do not take
+    # This includes non-ASCII characters, which the services on the hosts reject.
     except (OSError, ValueError, TypeError):
         return False
     return True
@@ -282,7 +281,7 @@ def _beside(folder):
 
 
 def _authorities(text):
-    """Return what certificates say that may sign others; `text` has only whole ones."""
+    """Return the decoded CA certificates in valid PEM content, as SSLContext.get_ca_certs() does."""
     import ssl
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -291,7 +290,7 @@ def _authorities(text):
 
 
 def _first_of(text):
-    """Return what the first certificate of a file says, which is the one that signs; None where it may sign none."""
+    """Return the decoded first (signing) certificate in PEM content, or None if it is not a CA."""
     first, end, _others = text.partition("-----END CERTIFICATE-----")
     return next(iter(_authorities(first + end)), None)
 
@@ -303,24 +302,24 @@ def _seconds(text):
 
 
 def _cannot_sign(own, trusted):
-    """Return why nobody takes what a CA signs, '' where they do."""
+    """Return why clients would reject certificates signed by the CA `own`, or "". Both arguments are PEM."""
     authority = _first_of(own)
     if not authority:
-        return "[TLS_CA_CANNOT_SIGN] may sign no others (CA:TRUE and keyCertSign); put the certificate of a CA there"
-    begins, ends = (_seconds(authority[name]) for name in ("notBefore", "notAfter"))
-    if ends < time.time():
-        return f"[TLS_CA_EXPIRED] ended on {_day(ends)}; put another CA there, and this one into trusted/"
-    if begins > time.time():
-        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_day(begins)}; put one there that is"
-    # who verifies goes up to one that has signed itself
-    above = {each["subject"]: each for each in _authorities(trusted)}
+        return "[TLS_CA_CANNOT_SIGN] is not a CA certificate. Use one that has CA:TRUE and keyCertSign"
+    not_before, not_after = (_seconds(authority[name]) for name in ("notBefore", "notAfter"))
+    if not_after < time.time():
+        return f"[TLS_CA_EXPIRED] expired on {_day(not_after)}. Replace it with a new CA, and move it to trusted/"
+    if not_before > time.time():
+        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_day(not_before)}. Use a CA that is valid now"
+    # Clients follow the chain up to a self-signed root.
+    by_subject = {each["subject"]: each for each in _authorities(trusted)}
     while authority["issuer"] != authority["subject"]:
         name = ", ".join(value for part in authority["issuer"] for _key, value in part)
-        authority = above.pop(authority["issuer"], None)
+        authority = by_subject.pop(authority["issuer"], None)
         if not authority:
             return (
-                f"[TLS_CA_CHAIN_INCOMPLETE] is of a CA above it, {name}, whose certificate is needed as well; "
-                "write that below it"
+                f"[TLS_CA_CHAIN_INCOMPLETE] was issued by {name}, whose certificate is missing. "
+                "Append that certificate to the chain"
             )
     return ""
 
@@ -330,26 +329,24 @@ def _day(seconds):
 
 
 def _wrong_key(certificate, key, passphrase, variable):
-    """Return what is wrong with the key of a CA; one whose passphrase is not given is missed by who signs."""
+    """Return the error in a CA's key file, or "". The signing task reports a missing passphrase."""
     import ssl
 
     try:
-        # given as a text that is empty, it would be asked for at the terminal
+        # With an empty string instead of a function, OpenSSL would prompt on the terminal.
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password=lambda: passphrase)
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
-            return "[TLS_CA_KEY_MISMATCH] is not the key of ca.crt beside it; put the two there that belong together"
+            return "[TLS_CA_KEY_MISMATCH] does not match ca.crt. Provide a matching certificate and key"
         if key.read_bytes().startswith(VAULT_HEADER):
             # The signing task decrypts the key and compares it with the certificate.
             return ""
         if b"ENCRYPTED" not in key.read_bytes():
             return (
-                "[TLS_CA_KEY_UNREADABLE] is damaged, or no key in PEM; put that file there again, "
-                f"encrypted by {variable} or not at all"
+                "[TLS_CA_KEY_UNREADABLE] is corrupt or is not a PEM private key. Restore the file, "
+                f"either unencrypted or encrypted with {variable}"
             )
-        return (
-            f"[TLS_CA_WRONG_PASSPHRASE] is not opened by {variable}; write its passphrase there" if passphrase else ""
-        )
+        return f"[TLS_CA_WRONG_PASSPHRASE] cannot be decrypted. Correct {variable}" if passphrase else ""
     except OSError:
         return ""
     return ""

@@ -1,11 +1,11 @@
-"""Which hosts site.yml goes on with, after all machines have told what differs. Pure."""
+"""Select the hosts that site.yml continues with after all hosts have been observed."""
 
 
 def due(hosts):
-    """Return the names of hosts on whose machine, in whose deployment or whose cluster a run has something to do.
+    """Return the hosts that need changes, and all hosts that transitively share a resource with one of them.
 
-    `hosts` are {name: {due, shares}}: whether something differs there, and what it has in common with others: its
-    machine, its deployment, its cluster. What one role changes there may be what another one has to see.
+    `hosts` is {name: {due, shares}}. `due` is true if the host needs changes. `shares` identifies its machine,
+    deployment and cluster, on which a change by one role may affect another role.
     """
     found = {name for name, host in hosts.items() if host["due"]}
     while True:

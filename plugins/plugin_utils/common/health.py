@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.severity impor
 VERIFIED = ("__redis_verified", "__citus_verified")
 # Problems that a failed connection to the inventory's address and port can cause.
 UNREACHABLE = {"REDIS_PRIMARY_UNAVAILABLE", "SENTINEL_NO_QUORUM", "SENTINEL_NO_PRIMARY", "CLUSTER_SLOTS_UNCOVERED"}
-# Registers, and the part of each that has the health; the last that was made comes first.
+# Pairs of (register, key of the part that contains "health"), most recent first.
 INSTANCE = (
     ("__redis_proven", None),
     ("__redis_restarted", None),

@@ -1,6 +1,6 @@
-"""Certificates that the operator has from somebody else: they lie in the folder of the CA, one for each host.
+"""Read and validate externally issued server certificates.
 
-`issued/<inventory name>.crt` and `.key`, beside the `ca.crt` that they are of. Nobody here can make another.
+They are stored in the CA directory as `issued/<inventory name>.crt` and `.key`. Cistern cannot renew them.
 """
 
 import contextlib
@@ -15,13 +15,13 @@ FOLDER = "issued"
 
 
 def certificate(folder, host):
-    """Return the certificate of a host, with what stands between it and the CA; '' where there is none."""
+    """Return a host's PEM certificate with its intermediate certificates, or "" if it has none."""
     path = _path(folder, host, "crt")
     return certificates.text_of(path) if host and path.is_file() else ""
 
 
 def common_name(text):
-    """Return the name by which a server knows who shows a certificate to it; '' where it has none."""
+    """Return the common name of a PEM certificate, or "" if it has none."""
     from cryptography import x509
 
     names = x509.load_pem_x509_certificate(text.encode()).subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
@@ -29,28 +29,28 @@ def common_name(text):
 
 
 def problems(folder, host, address, role, values, is_shown=False):
-    """Yield what is wrong with that of a host, and with its CA, as sentences about variables of a role, redis or citus.
+    """Yield the errors in a host's externally issued certificate and in its CA.
 
-    `folder` is that of the CA, `address` where clients connect; `is_shown` says that other servers get to see it, too.
-    `values` are the host's variables.
+    `folder` is the CA directory, `address` is where clients connect, `role` is "redis" or "citus", and `values` are the
+    host's variables. `is_shown` is true if the server also presents the certificate to its peers as a client.
     """
     given = {name: str(values.get(f"{role}_ca_{name}") or "") for name in ("passphrase", "certificate", "key")}
-    of_authority = [*certificates.problems(folder, f"{role}_ca_dir", **given)]
-    yield from of_authority
+    ca_errors = [*certificates.problems(folder, f"{role}_ca_dir", **given)]
+    yield from ca_errors
     paths = [_path(folder, host, kind) for kind in ("crt", "key")]
     for path in certificates.misnamed(_path(folder, host, kind) for kind in ("pem", "cer", "cert")):
         if path.is_file():
-            names = f"call it {paths[0].name}, and its key {paths[1].name}"
-            yield f"[TLS_FILE_MISNAMED] {role}_ca_dir: {path} is not read by this name; {names}"
+            remedy = f"Rename it to {paths[0].name}, and its key to {paths[1].name}"
+            yield f"[TLS_FILE_MISNAMED] {role}_ca_dir: {path} is ignored because of its name. {remedy}"
             return
-    there = [path for path in paths if path.is_file()]
-    if of_authority or not there:
+    existing = [path for path in paths if path.is_file()]
+    if ca_errors or not existing:
         return
-    missing = [path for path in paths if path not in there]
+    missing = [path for path in paths if path not in existing]
     if missing:
         yield (
-            f"[TLS_KEY_PAIR_INCOMPLETE] {role}_ca_dir: {missing[0]} is missing beside {there[0].name}; put it there, "
-            "or take both away"
+            f"[TLS_KEY_PAIR_INCOMPLETE] {role}_ca_dir: {missing[0]} is missing, but {existing[0].name} exists. "
+            "Provide both files or neither"
         )
         return
     source = f"{role}_ca_certificate" if given["certificate"] else pathlib.Path(folder, "ca.crt")
@@ -61,14 +61,14 @@ def problems(folder, host, address, role, values, is_shown=False):
 
 
 def unused(folder, hosts, role):
-    """Yield that certificates are in nobody's name while some of `hosts`, which are of this CA, have none."""
+    """Yield a warning if some certificates match no host while some of the CA's `hosts` have no certificate."""
     names = {path.stem for path in pathlib.Path(folder, FOLDER).glob("*.crt")}
-    strays, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
-    if strays and without:
+    unmatched, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
+    if unmatched and without:
         yield (
-            f"[TLS_CERT_UNUSED] {role}_ca_dir: no host is called as {', '.join(f'{name}.crt' for name in strays)} in "
-            f"{folder}/{FOLDER}; "
-            f"what is meant for {' or '.join(without)} has that name, as {without[0]}.crt"
+            f"[TLS_CERT_UNUSED] {role}_ca_dir: no inventory host matches "
+            f"{', '.join(f'{name}.crt' for name in unmatched)} in {folder}/{FOLDER}. "
+            f"Name a certificate for {' or '.join(without)} after its host, such as {without[0]}.crt"
         )
 
 
@@ -77,62 +77,62 @@ def _path(folder, host, kind):
 
 
 def _wrong(authorities, source, pair, address, role, is_shown):
-    # it takes 30 ms, which only those pay who have such certificates
+    # The import takes 30 ms, so do it only if there are external certificates.
     from cryptography import x509
     from cryptography.hazmat.primitives import serialization
 
     path, key_path = pair
     if not authorities:
-        yield f"[TLS_CA_MISSING] is of a CA that is not there; write its certificate into {source}"
+        yield f"[TLS_CA_MISSING] has no CA certificate. Put the certificate of its CA in {source}"
         return
     try:
-        own, *between = x509.load_pem_x509_certificates(path.read_bytes())
+        leaf, *intermediates = x509.load_pem_x509_certificates(path.read_bytes())
         trusted = x509.load_pem_x509_certificates(authorities.encode())
         key_text = key_path.read_bytes()
         encrypted = key_text.startswith(certificates.VAULT_HEADER)
         key = None if encrypted else serialization.load_pem_private_key(key_text, None)
     except (ValueError, TypeError):
-        own = None
-    # the first of several is read where another is damaged, which a server does not take
-    if not own or not certificates.is_whole(path):
+        leaf = None
+    # cryptography can load the first certificate although a later one is corrupt, but a server rejects the file.
+    if not leaf or not certificates.is_whole(path):
         yield (
-            "[TLS_CERT_UNREADABLE] or what lies beside it is no certificate, or no key without a passphrase, in PEM; "
-            "write them anew"
+            "[TLS_CERT_UNREADABLE] or its key cannot be read. Provide a PEM certificate and a PEM key "
+            "without a passphrase"
         )
         return
-    if key and key.public_key() != own.public_key():
-        yield f"[TLS_CERT_KEY_MISMATCH] is of another key than {key_path.name}; put the two there that belong together"
+    if key and key.public_key() != leaf.public_key():
+        yield f"[TLS_CERT_KEY_MISMATCH] does not match {key_path.name}. Provide a matching certificate and key"
     if certificates.has_key(path):
         yield (
-            f"[TLS_CERT_CONTAINS_KEY] has a private key, which all on the host may read; leave that to {key_path.name}"
+            f"[TLS_CERT_CONTAINS_KEY] contains a private key, which would be world-readable. Move it to {key_path.name}"
         )
-    if own.not_valid_before_utc > datetime.datetime.now(datetime.timezone.utc):
-        yield f"[TLS_CERT_NOT_YET_VALID] is not valid before {own.not_valid_before_utc:%Y-%m-%d}; put one there that is"
-    if own.not_valid_after_utc < datetime.datetime.now(datetime.timezone.utc):
-        yield f"[TLS_CERT_EXPIRED] ended on {own.not_valid_after_utc:%Y-%m-%d}; put one there that is valid"
-    if not _reaches([own, *between], trusted):
+    if leaf.not_valid_before_utc > datetime.datetime.now(datetime.timezone.utc):
+        yield f"[TLS_CERT_NOT_YET_VALID] is not valid before {leaf.not_valid_before_utc:%Y-%m-%d}. Use a valid one"
+    if leaf.not_valid_after_utc < datetime.datetime.now(datetime.timezone.utc):
+        yield f"[TLS_CERT_EXPIRED] expired on {leaf.not_valid_after_utc:%Y-%m-%d}. Renew it"
+    if not _reaches([leaf, *intermediates], trusted):
         yield (
-            f"[TLS_CERT_UNTRUSTED] does not lead to {source}; put the certificates between them below it, "
-            "or the right CA there"
+            f"[TLS_CERT_UNTRUSTED] does not chain to {source}. Append the intermediate certificates, "
+            "or provide the correct CA"
         )
-    if not _names(own, address):
+    if not _names(leaf, address):
         yield (
-            f"[TLS_CERT_NAME_MISMATCH] does not name {address}, where clients connect ({role}_address); "
-            "have one issued that does"
+            f"[TLS_CERT_NAME_MISMATCH] is not valid for {address}, where clients connect ({role}_address). "
+            "Reissue it with this subject alternative name"
         )
-    if not _is_for(own, "SERVER_AUTH"):
+    if not _is_for(leaf, "SERVER_AUTH"):
         yield (
-            "[TLS_CERT_NO_SERVER_AUTH] is for clients alone, and a server shows it; have one issued for serverAuth, too"
+            "[TLS_CERT_NO_SERVER_AUTH] cannot be used by a server. Reissue it with the extended key usage serverAuth"
         )
-    elif is_shown and not _is_for(own, "CLIENT_AUTH"):
+    elif is_shown and not _is_for(leaf, "CLIENT_AUTH"):
         yield (
-            "[TLS_CERT_NO_CLIENT_AUTH] is for servers alone, and nodes show it to each other; "
-            "have one issued for clientAuth, too"
+            "[TLS_CERT_NO_CLIENT_AUTH] cannot be used by a client, but nodes present it to each other. "
+            "Reissue it with the extended key usage clientAuth as well"
         )
 
 
 def _reaches(chain, trusted):
-    """Whether a CA that is trusted has issued the first of a chain, or one that is reached by it."""
+    """Whether the first certificate of `chain` leads to a trusted CA, directly or through the following ones."""
     for number, one in enumerate(chain):
         if any(_issued(one, authority) for authority in trusted):
             return True
@@ -152,7 +152,7 @@ def _issued(one, authority=None):
 
 
 def _names(own, address):
-    """Whether clients that connect to an address, or a name, take the certificate for its own."""
+    """Whether the certificate's subject alternative names match an IP address or host name."""
     from cryptography import x509
 
     try:
@@ -166,7 +166,7 @@ def _names(own, address):
 
 
 def _is_for(own, use):
-    """Whether a certificate is taken for that of a server, or of a client."""
+    """Whether a certificate allows an extended key usage: "SERVER_AUTH" or "CLIENT_AUTH"."""
     from cryptography import x509
 
     try:

@@ -1,8 +1,8 @@
-"""Run a module again and again while what it started goes on, and print how far that is.
+"""Poll a module until its background work finishes, and print the progress.
 
-Each run is short, so a lost connection to the host costs nothing; the work goes on in the server or on the host. A run
-whose work goes on returns it under `moving`: C(message), and C(follow), the options by which the next run finds it.
-Its optional C(notes) are added to those of the final result.
+Each call is short, and the work continues on the host if the connection is lost. While the work is in progress, the
+module returns `moving`: {message, follow, notes}. `follow` contains the options with which the next call finds the
+work. The optional `notes` are added to those of the final result.
 """
 
 import time
@@ -11,13 +11,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.action import 
 
 
 class Progress(ReportingAction):
-    """An action that runs the module of the same name until it says no more that its work goes on."""
+    """An action that repeats the module of the same name until its result has no `moving`."""
 
     def execute(self, args, task_vars):
         return self.followed(args, task_vars)
 
     def followed(self, args, task_vars):
-        """Run the module with these options to the end of its work; what it may take is its option `seconds`."""
+        """Run the module until its work finishes, and return the merged result. The option `seconds` is the timeout."""
         began, last_message = time.monotonic(), None
         limit, total = int(args.get("seconds", 3600)), {"steps": [], "changed": False}
         notes: list[str] = []
@@ -36,7 +36,7 @@ class Progress(ReportingAction):
 
 
 def joined(total, result):
-    """Return what a run says, and before it what the runs before it did."""
+    """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")
     last = {key: value for key, value in result.items() if key != "moving"}

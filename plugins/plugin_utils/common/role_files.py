@@ -1,4 +1,4 @@
-"""The files of a role that say what it takes, as the controller's plugins need them."""
+"""Read the defaults, vars and argument specifications of the roles, for plugins on the controller."""
 
 import functools
 import pathlib
@@ -9,13 +9,13 @@ ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 
 def load(path):
-    """Return what a file of YAML says."""
+    """Return the parsed content of a YAML file."""
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     return yaml.load(pathlib.Path(path).read_text(encoding="utf-8"), Loader=loader)
 
 
 def read(role, path):
-    """Return what a file of a role says."""
+    """Return the parsed content of a YAML file, given its path within a role."""
     return load(ROLES / role / path)
 
 
@@ -25,20 +25,20 @@ def all_defaults():
 
 
 def vars_files(role):
-    """Return the files of what a role derives from its variables: vars/main.yml, or all of the folder vars/main."""
+    """Return the paths of a role's vars: vars/main.yml, or all files in vars/main/."""
     return sorted((ROLES / role / "vars").glob("main.yml")) or sorted((ROLES / role / "vars/main").glob("*.yml"))
 
 
 @functools.cache
 def derived(role):
-    """Return what a role derives from its variables, as it is written: expressions are not evaluated."""
+    """Return a role's vars, unevaluated."""
     return {name: value for path in vars_files(role) for name, value in load(path).items()}
 
 
 @functools.cache
 def options(role):
-    """Return its variables as in meta/argument_specs.yml; those of a verb are required by its playbook alone."""
+    """Return {variable: option} from meta/argument_specs.yml. Variables of other entry points become optional."""
     specs = read(role, "meta/argument_specs.yml")["argument_specs"]
-    verbs = [spec["options"] for name, spec in specs.items() if name != "main"]
-    optional = {name: {**option, "required": False} for verb in verbs for name, option in verb.items()}
+    operations = [spec["options"] for name, spec in specs.items() if name != "main"]
+    optional = {name: {**option, "required": False} for operation in operations for name, option in operation.items()}
     return {**optional, **specs.get("main", {}).get("options", {})}

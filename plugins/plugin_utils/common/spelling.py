@@ -1,4 +1,4 @@
-"""How a value of the inventory is written, where YAML makes another one of it: 504 of 0770, 1350 of 22:30."""
+"""Detect inventory values that YAML reads differently than they look: 0770 becomes 504, and 22:30 becomes 1350."""
 
 import datetime
 import functools
@@ -7,18 +7,18 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import position
 
-# What YAML reads as the number that a person reads too.
+# Numbers that YAML reads as they look.
 PLAIN = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")
 
 
 def misread(value):
-    """Yield a sentence for each number or date in a value of the inventory that is not what is written there."""
+    """Yield an error for each number, date or key in a value that YAML has converted unexpectedly."""
     if isinstance(value, dict):
         for key, each in value.items():
             if not isinstance(key, str):
                 yield (
-                    f"[VAR_YAML_KEY_NOT_STRING] the name {key} is no text to YAML, as on, no and 12 are not; "
-                    "write it in quotes"
+                    f"[VAR_YAML_KEY_NOT_STRING] YAML reads the key {key} as a boolean or number, as it does with on, "
+                    "no and 12. Quote the key"
                 )
             for text in misread(each):
                 yield with_context(key, text)
@@ -26,23 +26,23 @@ def misread(value):
         for each in value:
             yield from misread(each)
     elif isinstance(value, datetime.date):
-        yield f"[VAR_YAML_UNQUOTED_DATE] YAML makes a date of {spelled(value) or value}; write it in quotes"
+        yield f"[VAR_YAML_UNQUOTED_DATE] YAML reads {spelled(value) or value} as a date. Quote the value"
     elif isinstance(value, (int, float)) and not isinstance(value, bool):
         written = spelled(value)
         if written and not PLAIN.fullmatch(written):
             yield (
-                f"[VAR_YAML_AMBIGUOUS_NUMBER] YAML makes {value} of {written}; write '{written}', in quotes, or {value}"
+                f"[VAR_YAML_AMBIGUOUS_NUMBER] YAML reads {written} as {value}. Use '{written}' in quotes, or {value}"
             )
 
 
 def spelled(value):
-    """Return how a number or a date is written in its file, None where that is not known: it comes from elsewhere."""
+    """Return the source text of a number or date, or None if it is not a literal in a readable file."""
     path, line, column = position(value)
     if not path or not line or not column:
         return None
     lines = _lines(path)
     text = lines[line - 1][column - 1 :] if line <= len(lines) else ""
-    # a template or a text in quotes is no number as it is written
+    # Templates and quoted strings do not match.
     found = re.match(r"[-+.\w:]+", text)
     return found.group(0).rstrip(":") if found else None
 
@@ -52,5 +52,5 @@ def _lines(path):
     try:
         with open(path, encoding="utf-8") as file:
             return file.read().splitlines()
-    except (OSError, UnicodeDecodeError):  # in a vault, or gone
+    except (OSError, UnicodeDecodeError):  # encrypted or deleted
         return []

@@ -1,6 +1,6 @@
-"""What is wrong with the variables of a host, by what the role's argument specification says of them.
+"""Validate a host's variables against a role's argument specification.
 
-`host` is {values, origins, broken} as in inventory_host, with these as attributes.
+`host` is an object with the attributes `values`, `origins` and `broken`; see hostvars.Inventory.read().
 """
 
 import contextlib
@@ -16,14 +16,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names
 SHORTEST_PASSWORD = 16
 # The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.
 PUBLISHED_PASSWORDS = ("replace-this-example", "development-password-only")
-# What Python has for each type of an argument specification.
+# The Python type for each type in an argument specification.
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
-# -e NAME=VALUE and an inventory in INI make texts of all that they do not know; a number or a boolean is told from one.
-OF_A_TEXT = """, which is a text; write it in YAML, or with -e as JSON: -e '{"name": ...}'"""
+# -e NAME=VALUE and INI inventories pass lists and dictionaries as strings. Only numbers and booleans are converted.
+OF_A_TEXT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
 def label_of(host, key, name=None):
-    """Return a variable with the place where it was written."""
+    """Return "name (file:line)" for a key of `host.origins`, or only the name if the origin is unknown."""
     origin = host.origins.get(key)
     return f"{name or key} ({origin})" if origin else f"{name or key}"
 
@@ -37,8 +37,8 @@ def integer(value, default):
 
 def problems(host, options, home):
     """Yield an error for each variable that is misspelled, missing or of the wrong type. `home` is where to set it."""
-    for name, why in host.broken.items():
-        yield with_context(label_of(host, name), why)
+    for name, error in host.broken.items():
+        yield with_context(label_of(host, name), error)
     for name in host.values:
         if name not in options and (problem := describe_unknown(name, tuple(options))):
             yield with_context(label_of(host, name), problem)
@@ -54,16 +54,16 @@ def problems(host, options, home):
                     "deployed, see docs/troubleshooting.md#an-example-password-is-deployed"
                 )
         elif option.get("required") and name not in host.broken:
-            yield f"[VAR_MISSING] {name}: is missing; write it into {home}"
+            yield f"[VAR_MISSING] {name}: is required. Set it in {home}"
 
 
 def usable(values, options):
-    """Return the values without those of another kind than their variable's, and {variable: what is wrong} of these.
+    """Return (the values that have the correct type, {variable: error} for the others).
 
-    null is left to the checks: for some variables it means that what a group says is not so here.
+    null is kept, because some variables use it to cancel a group's value.
     """
     given = {name: values[name] for name in options if values.get(name) is not None}
-    # YAML makes false of a bare `off`
+    # YAML reads an unquoted `off` as false.
     found = {
         name: wrong(value, {"type": options[name]["type"]}) and wrong(value, options[name], _is_secret(name))
         for name, value in given.items()
@@ -90,19 +90,19 @@ def _has_published_password(name, value):
 
 
 def password(host, name):
-    """Yield what is wrong with a password."""
+    """Yield the errors in the password variable `name`."""
     value = host.values.get(name)
     if isinstance(value, str) and len(value) < SHORTEST_PASSWORD:
         yield (
-            f"[VAR_PASSWORD_TOO_SHORT] {label_of(host, name)}: has {len(value)} characters; "
-            f"write at least {SHORTEST_PASSWORD}"
+            f"[VAR_PASSWORD_TOO_SHORT] {label_of(host, name)}: has {len(value)} characters. "
+            f"Use at least {SHORTEST_PASSWORD}"
         )
     if isinstance(value, str) and re.search(r"[\n\r\0]", value):
-        yield f"[VAR_LINE_BREAK] {label_of(host, name)}: has a line break; write it on one line"
+        yield f"[VAR_LINE_BREAK] {label_of(host, name)}: contains a line break. Remove it"
 
 
 def certificate_names(host, variable):
-    """Yield what is wrong with names that clients verify; a certificate has those beyond ASCII in another spelling."""
+    """Yield an error for each invalid subject alternative name. Non-ASCII names must be IDNA-encoded."""
     names = host.values.get(variable)
     for name in names if isinstance(names, list) else ():
         if _is_name_or_address(str(name)) and isinstance(name, str):
@@ -111,8 +111,8 @@ def certificate_names(host, variable):
             ascii_name = str(name).encode("idna").decode()
         except UnicodeError:
             ascii_name = str(name)
-        how = f"; write {ascii_name}" if ascii_name != str(name) else ""
-        yield f"[VAR_INVALID_ADDRESS] {label_of(host, variable)}: {name!r} is no host name and no address{how}"
+        remedy = f". Use {ascii_name}" if ascii_name != str(name) else ""
+        yield f"[VAR_INVALID_ADDRESS] {label_of(host, variable)}: {name!r} is not a host name or IP address{remedy}"
 
 
 def _is_name_or_address(text):
@@ -125,7 +125,7 @@ def _is_name_or_address(text):
 
 
 def thresholds(host, variable, known):
-    """Yield what is wrong with thresholds by name; `known` are those that there are."""
+    """Yield the errors in a variable of the form {threshold: number}. `known` contains the valid names."""
     values = host.values.get(variable)
     for name, value in values.items() if isinstance(values, dict) else ():
         where = label_of(host, (variable, name), f"{name} in {variable}")
@@ -134,39 +134,39 @@ def thresholds(host, variable, known):
         elif isinstance(value, bool) or not isinstance(value, (int, float)):
             yield f"[VAR_WRONG_TYPE] {where}: must be a number, not {value!r}"
         elif re.search(r"share|hit_rate$", name) and not 0 < value < 1:
-            yield f"[VAR_OUT_OF_RANGE] {where}: must be a share between 0 and 1, such as 0.9, not {value!r}"
+            yield f"[VAR_OUT_OF_RANGE] {where}: must be a ratio between 0 and 1, such as 0.9, not {value!r}"
         elif value < 0:
-            yield f"[VAR_OUT_OF_RANGE] {where}: must not be negative, and is {value!r}"
+            yield f"[VAR_OUT_OF_RANGE] {where}: must be 0 or more, not {value!r}"
 
 
 def is_off(value, option):
-    """Whether a value is the choice `off` as YAML reads it without quotes."""
+    """Whether a value is an unquoted `off`, which YAML reads as false, and `off` is a valid choice."""
     return value is False and "off" in option.get("choices", ())
 
 
 def wrong(value, option, is_secret=False):
-    """Return what is wrong with the type or the choice of a variable, or None."""
+    """Return the error in a value's type or choice, or None. `option` is its argument specification."""
     kind = option["type"]
-    fits = TYPES[kind]
+    expected_type = TYPES[kind]
     if kind == "int" and isinstance(value, str) and re.fullmatch(r"-?(0|[1-9]\d*)", value):
         value = int(value)
     if is_off(value, option):
         return None
     if kind == "bool" and isinstance(value, str) and value.lower() in ("true", "false", "yes", "no"):
         value = value.lower() in ("true", "yes")
-    if not isinstance(value, fits) or (kind in ("int", "float") and isinstance(value, bool)):
-        article = {
-            "str": "text (in quotes)",
+    if not isinstance(value, expected_type) or (kind in ("int", "float") and isinstance(value, bool)):
+        type_names = {
+            "str": "a string (in quotes)",
             "path": "a path",
             "dict": "a mapping",
             "list": "a list",
             "bool": "true or false",
-            "int": "a whole number",
+            "int": "an integer",
             "float": "a number",
         }
-        # YAML makes a boolean of a bare `yes`, where another word is wanted
+        # List the choices, because YAML reads an unquoted `yes` as a boolean.
         one_of = " or ".join(map(str, option.get("choices", ())))
-        problem = f"[VAR_WRONG_TYPE] must be {one_of or article[kind]}"
+        problem = f"[VAR_WRONG_TYPE] must be {one_of or type_names[kind]}"
         if is_secret:
             return problem
         problem += f", not {value!r}"
@@ -190,7 +190,7 @@ def wrong(value, option, is_secret=False):
 
 
 def _entry(entry, options, is_secret):
-    """Return what is wrong with one mapping of a list, or None."""
+    """Return the error in one entry of a list of mappings, or None."""
     if not isinstance(entry, dict):
         return "[VAR_WRONG_TYPE] must be a list of mappings" + ("" if is_secret else f", not of {entry!r}")
     missing = [key for key, option in options.items() if option.get("required") and key not in entry]
@@ -200,6 +200,6 @@ def _entry(entry, options, is_secret):
 
 
 def kind_of(value: object) -> str:
-    """Return what a value of YAML is that is no plain one; Ansible has kinds of its own below each."""
+    """Return a description of a non-scalar YAML value's type. Ansible uses subclasses of the built-in types."""
     kinds: dict = {dict: "a mapping", list: "a list", type(None): "null", datetime.date: "a date"}
     return next((text for known, text in kinds.items() if isinstance(value, known)), type(value).__name__)

@@ -1,4 +1,4 @@
-"""What all machines reported, compared with what a run claims of them: on the controller."""
+"""Compare the resources that a run requires (claims) with the facts that all machines reported."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import judge
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import label_of
@@ -7,19 +7,19 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import names as 
 
 
 def observed(claims, hostvars, register, part=None):
-    """Return {host: what there is}, of those hosts that were asked and answered."""
+    """Return {host: observed resources} for the hosts in `claims` that responded."""
     found = {host: facts_of(hostvars, host, register, part).get("host") for host in claims}
-    return {host: there for host, there in found.items() if there}
+    return {host: resources for host, resources in found.items() if resources}
 
 
 def facts_of(hostvars, host, register, part=None):
-    """Return the facts that a host told of itself in a register, or in a part of it; {} where it told nothing."""
+    """Return the facts in a host's register, or in one part of it. Return {} if there are none."""
     result = hostvars.get_result(host, register)
     return ((result if part is None else result.get(part)) or {}).get("facts") or {}
 
 
 def of_redis(claims, reported, instances, sentinel_hosts, deployments):
-    """Return (errors, warnings), each a list of sentences."""
+    """Return (errors, warnings) about resource conflicts and name resolution on the Redis hosts."""
     targets = host_names.of_redis(instances, sentinel_hosts, deployments, host_claims.is_name, label_of)
     machines = {each.name: each.machine for each in [*sentinel_hosts, *instances]}
     return _judged(claims, reported, targets, machines)

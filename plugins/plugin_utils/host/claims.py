@@ -1,4 +1,7 @@
-"""What a run claims of each machine, by what the inventory says: those of module_utils/host/claims. Pure."""
+"""Derive the resources that a run requires on each machine: ports, directories, units, addresses and DNS names.
+
+These are the claims that module_utils/host/claims checks on the host.
+"""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.judge import literal
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import name_key
@@ -6,7 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 EMPTY: dict = {"ports": [], "folders": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
 SENTINEL = "redis-sentinel.service"
-# What to write for an option of a server's command that is no directive of redis_config.
+# The variable that replaces each command-line option of a server. The key "" covers all other options.
 OPTIONS = {
     "bind": "redis_bind",
     "port": "redis_port",
@@ -18,7 +21,7 @@ OPTIONS = {
     "replicaof": "redis_mode",
     "slaveof": "redis_mode",
     "daemonize": "",
-    "include": "its lines into redis_config",
+    "include": "the included settings in redis_config",
     "": "{} in redis_config",
 }
 SENTINEL_OPTIONS = {
@@ -27,44 +30,44 @@ SENTINEL_OPTIONS = {
     "port": "redis_sentinel_port",
     "requirepass": "redis_sentinel_password",
     "logfile": "redis_sentinel_log_file",
-    "": "{} into /etc/redis/sentinel.conf",
+    "": "{} in /etc/redis/sentinel.conf",
 }
 
 
 def is_name(address):
-    """Whether an address is a name that has to be looked up; all know their own localhost."""
+    """Whether an address is a host name that needs resolving. localhost does not count."""
     text = str(address).lstrip("-")
     return literal(text) is None and text not in ("*", "::*") and name_key(text) != "localhost"
 
 
 def of_redis(instances, sentinel_hosts, deployments, options):
-    """Return {host: claims} of instances and Sentinels; a host of redis_sentinel may have the latter alone."""
-    everyone = {each.name: each for each in [*sentinel_hosts, *instances]}
+    """Return {host: claims} for instances and Sentinels. A host of redis_sentinel may have only a Sentinel."""
+    hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     sentinels = {each["host"] for deployment in deployments.values() for each in deployment["sentinels"]}
-    ours: dict = {}
+    managed_units: dict = {}
     for each in instances:
-        ours.setdefault(each.machine, []).append(redis_unit(each, options))
+        managed_units.setdefault(each.machine, []).append(redis_unit(each, options))
     for name in sentinels:
-        ours.setdefault(everyone[name].machine, []).append(SENTINEL)
-    # a Sentinel speaks as those that it watches do, whatever its own host says
+        managed_units.setdefault(hosts[name].machine, []).append(SENTINEL)
+    # A Sentinel uses TLS if its deployments do, regardless of its own host's variables.
     with_tls = {
         each["host"]
         for deployment in deployments.values()
         for each in deployment["sentinels"]
-        if any(everyone[node["host"]].tls() == "required" for node in deployment["nodes"])
+        if any(hosts[node["host"]].tls() == "required" for node in deployment["nodes"])
     }
-    runs = {each.name for each in instances}
-    names = _list_names_by_machine(everyone, deployments)
+    instance_hosts = {each.name for each in instances}
+    names = _list_names_by_machine(hosts, deployments)
     found = {}
-    for name, each in everyone.items():
+    for name, each in hosts.items():
         claims = {**{what: list(empty or []) for what, empty in EMPTY.items()}, "host": name, "clusters": None}
-        claims["ours"] = sorted(set(ours.get(each.machine, [])))
-        if name in runs:
+        claims["ours"] = sorted(set(managed_units.get(each.machine, [])))
+        if name in instance_hosts:
             _instance(claims, each, options)
         if name in sentinels:
             _sentinel(claims, each, options, name in with_tls)
         claims["names"] = sorted({*names.get(each.machine, ()), *_bound_names(claims)})
-        if name in runs | sentinels:
+        if name in instance_hosts | sentinels:
             found[name] = claims
     return found
 
@@ -112,10 +115,10 @@ def _instance(claims, each, options):
     claims["binds"].append(_bind(label_of(each, "redis_bind"), "redis_bind", each.bind()))
 
 
-def _sentinel(claims, each, options, speaks_tls):
+def _sentinel(claims, each, options, uses_tls):
     bind = each.sentinel_bind()
     claims["ports"].append(_port(each, "redis_sentinel_port", each.get("redis_sentinel_port", options), bind))
-    if speaks_tls:
+    if uses_tls:
         claims["ports"].append(_port(each, "redis_sentinel_tls_port", each.sentinel_tls_port(options), bind))
     claims["units"].append(
         {
@@ -140,7 +143,7 @@ def _port(host, variable, port, addresses):
 
 
 def _bind(label, variable, addresses, is_list=True):
-    # with a - before it, the server goes without where the machine lacks it
+    # The prefix "-" marks an address as optional.
     needed = [str(each) for each in addresses if not str(each).startswith("-") and str(each) not in ("*", "::*")]
     return {"label": label, "variable": variable, "addresses": needed, "is_list": is_list}
 
@@ -162,7 +165,7 @@ def _bound_names(claims):
 
 
 def of_citus(nodes, options):
-    """Return {host: claims} of the nodes of a cluster that are to be there."""
+    """Return {host: claims} for the Citus nodes that are not absent."""
     present = [node for node in nodes if node.get("citus_node_state", options) != "absent"]
     names = sorted({node.address() for node in present if is_name(node.address())})
     found = {}
@@ -205,7 +208,7 @@ def _cluster(node, options):
     return f"{node.get('postgresql_version', options)}/{node.get('citus_cluster', options)}"
 
 
-# The units of the packages, the variable that has the port of each, and its program.
+# {exporter: (program and unit name, port variable)}
 EXPORTERS = {
     "node": ("prometheus-node-exporter", "monitoring_node_port"),
     "redis": ("prometheus-redis-exporter", "monitoring_redis_port"),
@@ -221,7 +224,7 @@ EXPORTERS_PASSWORD = {
 
 
 def of_monitoring(hosts, options):
-    """Return {host: claims} of what the machine of an inventory host runs."""
+    """Return {host: claims} for the monitoring services on each host's machine."""
     return {
         host.name: _monitoring(host, [each for each in hosts if each.machine == host.machine], options)
         for host in hosts
@@ -232,19 +235,21 @@ def _monitoring(host, members, options):
     has = {"node": True, "redis": any(each.instance or each.sentinel for each in members)}
     has["postgresql"] = any(each.node for each in members)
     bind = str(host.get("monitoring_bind", options))
-    watches = any(each.watches for each in members)
-    runs = [(*EXPORTERS[name], [host.address()]) for name in EXPORTERS if has[name]]
-    runs += [(*each, [bind]) for each in PROMETHEUS] if watches else []
+    has_prometheus = any(each.watches for each in members)
+    services = [(*EXPORTERS[name], [host.address()]) for name in EXPORTERS if has[name]]
+    services += [(*each, [bind]) for each in PROMETHEUS] if has_prometheus else []
     binds = [_bind(label_of(host, "monitoring_address"), "monitoring_address", [host.address()], is_list=False)]
-    binds += [_bind(label_of(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False)] if watches else []
+    binds += (
+        [_bind(label_of(host, "monitoring_bind"), "monitoring_bind", [bind], is_list=False)] if has_prometheus else []
+    )
     return {
         **EMPTY,
         "host": host.name,
-        "ours": [f"{program}.service" for program, _variable, _addresses in runs],
-        "ports": [_port(host, variable, host.get(variable, options), where) for _program, variable, where in runs],
+        "ours": [f"{program}.service" for program, _variable, _addresses in services],
+        "ports": [_port(host, variable, host.get(variable, options), where) for _program, variable, where in services],
         "units": [
             {"label": variable, "unit": f"{program}.service", "program": f"/usr/bin/{program}"}
-            for program, variable, _addresses in runs
+            for program, variable, _addresses in services
         ],
         "binds": binds,
         "needs": [EXPORTERS_PASSWORD] if has["redis"] else [],

@@ -1,12 +1,14 @@
-"""Whether the machines of a deployment take its names for the same, and for where its servers listen. Pure.
+"""Check that all machines of a deployment resolve its host names consistently, to addresses that are listened on.
 
-A target is a server that others reach by a name:
-  name, host, machine   the name, the inventory host that it stands for, and that one's machine
-  say, variable         the variable with the place where it was written, and its name
-  bind                  addresses that the server listens on
-  first                 whether a client takes the first address of a name and no other, as Redis does
-  shared                whether it is reached from another machine too
-What was asked is {host: {machine, names, own}}: `names` as in module_utils/host/names.py, `own` its addresses.
+A target is a server that is addressed by a host name. It has these keys:
+* name, host, machine: the DNS name, the inventory host, and its machine
+* label, variable: the variable that contains the name, with and without its file and line
+* bind, bind_variable: the listen addresses, and their variable
+* first: whether clients try only the first address of a name, as Redis does
+* shared: whether other machines connect to it
+
+`observed` is {host: {machine, names, own}}. `names` is as in module_utils/host/names.py, and `own` lists the machine's
+addresses.
 """
 
 import ipaddress
@@ -17,25 +19,25 @@ from ansible_collections.cistern.core.plugins.module_utils.host.names import SLO
 
 
 def problems(targets, observed):
-    """Return [(refuse, sentence, hosts)], each sentence once."""
+    """Return [(is_error, message, hosts)], without duplicate messages."""
     found: dict = {}
     for target in targets:
         answers = _answers(target, observed)
-        for refuse, text, hosts in [
+        for is_error, text, hosts in [
             *_unknown(target, answers),
             *_loopback(target, answers, observed),
             *_differing(target, answers, observed),
             *_unheard(target, answers, observed),
         ]:
-            # what breaks one of the servers of a name is refused, even if it is a risk for another
-            found[text] = (refuse or found.get(text, (False, ()))[0], hosts)
-    return [(refuse, text, hosts) for text, (refuse, hosts) in found.items()]
+            # A problem is an error if it breaks any server with this name, even if it is only a risk for another.
+            found[text] = (is_error or found.get(text, (False, ()))[0], hosts)
+    return [(is_error, text, hosts) for text, (is_error, hosts) in found.items()]
 
 
 def _answers(target, observed):
-    """Return {host: answer} of one host of each machine that was asked for the name."""
+    """Return {host: resolver answer} for the target's name, with one host per machine."""
     found, seen = {}, set()
-    # the host itself speaks for its machine
+    # Prefer the target's own host for its machine.
     for host in sorted(observed, key=lambda host: host != target["host"]):
         names = {name_key(name): answer for name, answer in observed[host]["names"].items()}
         if name_key(target["name"]) in names and observed[host]["machine"] not in seen:
@@ -49,59 +51,61 @@ def _unknown(target, answers):
         if answer["why"] == SLOW:
             yield (
                 False,
-                f"[HOST_DNS_TIMEOUT] {target['label']}: the resolver of {host} gives {answer['why']} for "
-                f"{target['name']}, which holds up "
-                f"servers and runs; write {target['variable']} as an address, or put the name into its /etc/hosts",
+                f"[HOST_DNS_TIMEOUT] {target['label']}: resolving {target['name']} on {host} times out "
+                f"({answer['why']}), which blocks servers and playbook runs. "
+                f"Set {target['variable']} to an IP address, or add the name to /etc/hosts there",
                 [host],
             )
         elif not answer["addresses"]:
             yield (
                 True,
-                f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}); "
-                "write "
-                f"{target['variable']}: {_address(target, answers)} for {target['host']}, or make the name known to "
-                f"{host}, in DNS or in /etc/hosts",
+                f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}). "
+                f"Set {target['variable']} to {_address(target, answers)} for {target['host']}, or add the name to DNS "
+                f"or to /etc/hosts on {host}",
                 [host],
             )
 
 
 def _loopback(target, answers, observed):
-    """A machine that takes a name for itself: its own, as Debian's installer writes it, or that of another."""
+    """Yield a problem for each machine that resolves the name to a loopback address, as Debian does for its own."""
     for host, answer in answers.items():
         local = [address for address in answer["addresses"] if is_loopback(address)]
         if not local:
             continue
         where = " (/etc/hosts)" if answer["in_hosts"] else ""
-        edit_hosts = "take the line out of /etc/hosts" if answer["in_hosts"] else ""
+        edit_hosts = "remove the line from /etc/hosts" if answer["in_hosts"] else ""
         if observed[host]["machine"] != target["machine"]:
-            text = f"{host} resolves {target['name']}, which is {target['host']}, to its own {local[0]}{where}"
-            out = edit_hosts or "have its resolver tell its address"
-            yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {out}", [host]
+            text = f"{host} resolves {target['name']}, the name of {target['host']}, to the loopback {local[0]}{where}"
+            remedy = edit_hosts or "correct the DNS record"
+            yield True, f"[HOST_PEER_NAME_LOOPBACK] {target['label']}: {text}; {remedy}", [host]
         elif target["shared"]:
-            instead = _address(target, answers, observed)
-            out = edit_hosts or f"have its resolver say {instead} too"
+            suggestion = _address(target, answers, observed)
+            remedy = edit_hosts or f"make the name resolve to {suggestion} there too"
             yield (
-                # a server that listens everywhere is reached there too
+                # A server that listens on this loopback address still works.
                 not _listens(target, local[0], observed),
                 f"[HOST_OWN_NAME_LOOPBACK] {target['label']}: {host} resolves its own name {target['name']} to "
-                f"{local[0]}{where}, where no "
-                f"other machine reaches it; write {target['variable']}: {instead}, or {out}",
+                f"{local[0]}{where}, which other machines cannot reach. "
+                f"Set {target['variable']} to {suggestion}, or {remedy}",
                 [host],
             )
 
 
 def _address(target, answers, observed=None):
-    """Return the address that is most likely meant: where it listens, what others take the name for, what it has."""
+    """Return the address to suggest: a listen address, else a resolved address, else one of the machine."""
     others = [address for answer in answers.values() for address in answer["addresses"]]
     own = (observed or {}).get(target["host"], {}).get("own", [])
     for address in [*target["bind"], *others, *own]:
         if literal(address) and address not in EVERYWHERE and not is_loopback(address):
             return address
-    return "its address"
+    return "its IP address"
 
 
 def _differing(target, answers, observed):
-    """A name that is not the same everywhere. Behind NAT that may be meant; the address of another host never is."""
+    """Yield a problem if machines resolve the name differently.
+
+    This is a warning, because NAT may require it. It is an error if the address belongs to another machine.
+    """
     by_address: dict = {}
     for host, answer in answers.items():
         addresses = sorted(address for address in answer["addresses"] if not is_loopback(address))
@@ -112,15 +116,14 @@ def _differing(target, answers, observed):
         for address in addresses.split(", "):
             owner = owners.get(address, target["machine"])
             if owner != target["machine"] and observed.get(target["host"]):
-                whose = next(host for host in observed if observed[host]["machine"] == owner)
+                owner_host = next(host for host in observed if observed[host]["machine"] == owner)
                 resolve = "resolve" if len(hosts) > 1 else "resolves"
-                text = f"{' and '.join(hosts)} {resolve} {target['name']} to {address}, which {whose} has"
-                instead = _address({**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {})
+                text = f"{' and '.join(hosts)} {resolve} {target['name']} to {address}, which belongs to {owner_host}"
+                suggestion = _address({**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {})
                 yield (
                     True,
-                    f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}; write {target['variable']}: "
-                    f"{instead} for {target['host']}, or mend "
-                    "the name, in DNS or in /etc/hosts",
+                    f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}. Set {target['variable']} to "
+                    f"{suggestion} for {target['host']}, or correct the name in DNS or /etc/hosts",
                     hosts,
                 )
                 return
@@ -128,15 +131,14 @@ def _differing(target, answers, observed):
         text = " and ".join(f"{addresses} on {', '.join(hosts)}" for addresses, hosts in by_address.items())
         yield (
             False,
-            f"[HOST_NAME_INCONSISTENT] {target['label']}: {target['name']} is {text}; "
-            f"write {target['variable']} as an address, or make all of "
-            "them know the same, in DNS or in /etc/hosts",
+            f"[HOST_NAME_INCONSISTENT] {target['label']}: {target['name']} resolves to {text}. "
+            f"Set {target['variable']} to an IP address, or make DNS and /etc/hosts consistent on these hosts",
             sorted(answers),
         )
 
 
 def _owners(observed):
-    """Return {address: machine} of the addresses that one machine alone has: bridges are the same on many."""
+    """Return {address: machine} for the addresses that only one machine has. Bridge addresses often repeat."""
     found: dict = {}
     for host in observed.values():
         for address in host["own"]:
@@ -145,29 +147,29 @@ def _owners(observed):
 
 
 def _unheard(target, answers, observed):
-    """A name of several addresses, or of one, at which its server does not listen."""
+    """Yield a problem if the name resolves to an address that the server does not listen on."""
     here = observed.get(target["host"])
     if not here:
         return
     for host, answer in answers.items():
-        # one that the machine does not have may be translated on the way to it
+        # Ignore addresses that the machine does not have: NAT may translate them.
         local = [address for address in answer["addresses"] if address in here["own"]]
-        heard = [address for address in local if _listens(target, address, observed)]
-        if not local or heard == local:
+        bound = [address for address in local if _listens(target, address, observed)]
+        if not local or bound == local:
             continue
-        first_is_deaf = answer["addresses"][0] in local and answer["addresses"][0] not in heard
-        breaks = not heard or target["first"] and first_is_deaf
-        deaf = [address for address in local if address not in heard]
-        if not breaks and not target["first"]:
+        is_first_unbound = answer["addresses"][0] in local and answer["addresses"][0] not in bound
+        is_error = not bound or target["first"] and is_first_unbound
+        unbound = [address for address in local if address not in bound]
+        if not is_error and not target["first"]:
             continue
-        instead = heard[0] if heard else _address(target, {})
-        risk = "" if breaks else ", and a resolver may tell of it first"
+        suggestion = bound[0] if bound else _address(target, {})
+        risk = "" if is_error else ", which a resolver may return first"
         yield (
-            bool(breaks),
+            bool(is_error),
             f"[HOST_NAME_NOT_BOUND] {target['label']}: {host} resolves {target['name']} to "
-            f"{', '.join(answer['addresses'])}, and "
-            f"{target['host']} does not listen on {', '.join(deaf)}{risk}; write {target['variable']}: {instead}, or "
-            f"add {', '.join(deaf)} to {target['bind_variable']}",
+            f"{', '.join(answer['addresses'])}, but {target['host']} does not listen on {', '.join(unbound)}{risk}. "
+            f"Set {target['variable']} to {suggestion}, or "
+            f"add {', '.join(unbound)} to {target['bind_variable']}",
             [host],
         )
 
@@ -179,24 +181,24 @@ def _listens(target, address, observed):
             return True
         if literal(each) is None:
             names = observed.get(target["host"], {}).get("names", {})
-            # Redis listens on the first address of a name that is of IPv4
+            # Redis listens on the first IPv4 address of a name.
             if address in names.get(each, {"addresses": []})["addresses"] and (family == 4 or not target["first"]):
                 return True
     return False
 
 
-# -- the targets of an inventory
+# Targets of an inventory
 
 
 def of_redis(instances, sentinel_hosts, deployments, is_name, label_of):
-    """Return the targets of the deployments that have replicas."""
-    everyone = {each.name: each for each in [*sentinel_hosts, *instances]}
+    """Return a target for each instance and Sentinel of `deployments` whose address is a host name."""
+    hosts = {each.name: each for each in [*sentinel_hosts, *instances]}
     found = []
     for deployment in deployments.values():
         members = [*deployment["nodes"], *deployment["sentinels"]]
-        shared = len({everyone[member["host"]].machine for member in members}) > 1
+        shared = len({hosts[member["host"]].machine for member in members}) > 1
         for index, member in enumerate(members):
-            each, of_sentinel = everyone[member["host"]], index >= len(deployment["nodes"])
+            each, is_sentinel = hosts[member["host"]], index >= len(deployment["nodes"])
             if is_name(member["address"]):
                 found.append(
                     {
@@ -205,8 +207,8 @@ def of_redis(instances, sentinel_hosts, deployments, is_name, label_of):
                         "machine": each.machine,
                         "label": label_of(each, "redis_address"),
                         "variable": "redis_address",
-                        "bind": each.sentinel_bind() if of_sentinel else each.bind(),
-                        "bind_variable": "redis_sentinel_bind" if of_sentinel else "redis_bind",
+                        "bind": each.sentinel_bind() if is_sentinel else each.bind(),
+                        "bind_variable": "redis_sentinel_bind" if is_sentinel else "redis_bind",
                         "first": True,
                         "shared": shared,
                     }

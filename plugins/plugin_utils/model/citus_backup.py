@@ -24,7 +24,7 @@ DEFAULTS = {
     "pause_workers": False,
     "options": {},
 }
-HEADER = "# Written by Cistern from citus_backup; then playbooks/citus.yml.\n"
+HEADER = "# Written by Cistern from citus_backup. To change it, edit that variable and run playbooks/citus.yml.\n"
 PROGRAM_DIR = "/usr/local/lib/cistern"
 UNIT_DIR = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
@@ -129,9 +129,9 @@ class BackupModel(ClusterModel):
         return [
             ("full", "Take a full backup", self.settings["full"]),
             ("differential", "Take a differential backup", self.settings["differential"]),
-            ("check", "See whether WAL arrives in the repository", "hourly"),
-            ("point", "Make a restore point", self.settings["restore_point"] if self.is_coordinator else ""),
-            ("verify", "Restore and count the newest backup", self.settings["verify"]),
+            ("check", "Check that WAL is archived to the repository", "hourly"),
+            ("point", "Create a restore point", self.settings["restore_point"] if self.is_coordinator else ""),
+            ("verify", "Verify the newest backup by a test restore", self.settings["verify"]),
         ]
 
     def _list_service_files(self):

@@ -60,7 +60,7 @@ def _bracket(address):
 
 
 def _removal(units, *paths):
-    """Remove `paths` in order. The last one proves that the role installed the units, also after an interruption."""
+    """Remove `paths` in order. The last one marks the units as installed by the role, even after an interruption."""
     return {"units": [{"name": name, "absent": True} for name in units], "sweep": list(paths), "where": paths[-1]}
 
 

@@ -219,11 +219,11 @@ class Backup(RedisInstance):
         target, source = self.variables.get("redis_drill", ""), self.variables.get("redis_drill_source", "")
         hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
         if not hosts:
-            return ["[RESTORE_TARGET_INVALID] redis_drill: is missing or not a deployment; name the one for drills"]
+            return ["[RESTORE_TARGET_INVALID] redis_drill: is missing or not a deployment; name a scratch deployment"]
         if others := [host for host in hosts if host not in self.groups["redis_drill"]]:
             return [
                 f"[RESTORE_TARGET_NOT_DISPOSABLE] redis_drill: {', '.join(others)} is not in the group redis_drill, "
-                "and a drill would replace its data"
+                "and a restore test would replace its data"
             ]
         if source in ("", target):
             return [
@@ -335,14 +335,16 @@ def _format_backup(snapshot):
     at = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(snapshot["at"]))
     counts = f"{snapshot.get('keys', '?')} keys, {snapshot.get('bytes', 0) / (1 << 20):.1f} MiB"
     since, until = (time.strftime("%H:%M:%S", time.gmtime(snapshot.get(f"aof_{end}", 0))) for end in ("since", "until"))
-    reach = f", any second from {since} to {until}" if snapshot.get("aof_since") else ""
-    more = reach + (", verified" if snapshot.get("verified") else "")
-    more += ", kept as the way back from a restore" if snapshot.get("kept") else ""
-    more += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
-    more += f", shrunk: {shrink.describe(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
-    # of a cluster
+    pitr_window = f", point-in-time recovery from {since} to {until}" if snapshot.get("aof_since") else ""
+    details = pitr_window + (", verified" if snapshot.get("verified") else "")
+    details += ", kept to roll back a restore" if snapshot.get("kept") else ""
+    details += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
+    details += f", shrunk: {shrink.describe(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
+    # Only cluster backups have these fields.
     if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
-        more += f", its shards up to {snapshot['spread'] / 60:.0f} minutes apart"
+        details += f", shards copied up to {snapshot['spread'] / 60:.0f} minutes apart"
     if snapshot.get("lacks"):
-        more += f", incomplete: without {slots.shown(snapshot['lacks'])}"
-    return f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{more}"
+        details += f", incomplete: missing {slots.shown(snapshot['lacks'])}"
+    return (
+        f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{details}"
+    )

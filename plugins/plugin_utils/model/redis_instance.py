@@ -77,7 +77,7 @@ class RedisHost(Model):
 
     @property
     def machine(self):
-        """{is_owner, is_first, unnamed, tcp_backlog}; see inventory.machines()."""
+        """{is_owner, is_first, unnamed, tcp_backlog}; see inventory.describe_machines()."""
         return self.check["machines"][self.host]
 
     @property
@@ -201,7 +201,7 @@ class RedisHost(Model):
         ]
 
     def describe_requirements(self, names):
-        """Return the second argument of packages.are_due()."""
+        """Return the second argument of packages.needs_package_changes()."""
         return {
             "packages": names,
             "apt": {"version": self["redis_version"], "hold": self.is_enabled("redis_package_hold")},
@@ -231,7 +231,7 @@ class RedisHost(Model):
 
 
 def local_user(name, rules):
-    """Return the ACL user of a program on the machine. The module generates its password in a file owned by root."""
+    """Return the ACL user of a local service. The module generates its password in a file owned by root."""
     return {"name": name, "rules": rules, "path": f"/etc/cistern/{name}.password"}
 
 
@@ -271,7 +271,7 @@ class RedisInstance(RedisHost):
 
     @property
     def port(self):
-        """The port that the modules and the programs on the machine use."""
+        """The port that the modules and local services use."""
         return int(self["redis_tls_port" if tls.links(self.deployment["tls"]) else "redis_port"])
 
     @property
@@ -381,7 +381,7 @@ class RedisInstance(RedisHost):
 
     @property
     def client_key(self):
-        """The path of the key that programs on the machine use for mTLS, or ""."""
+        """The path of the key that local services use for mTLS, or ""."""
         return (self.certificate.get("client") or {}).get("key", "")
 
     @property
@@ -412,7 +412,7 @@ class RedisInstance(RedisHost):
 
     @property
     def users(self):
-        """The ACL users of the programs on the machine, of the inventory, and those that replace `default`."""
+        """The ACL users of local services, those in redis_users, and those that replace `default`."""
         is_cluster, families = self.mode.has_slots, self["cache_families"]
         rules = {}
         if self.is_monitored:

@@ -1,11 +1,11 @@
-"""Rules of a `user` line and of `rename-command`: what the server would refuse, by the commands that it knows."""
+"""Validate `user` and `rename-command` directives as the server would, given the commands of its version."""
 
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
 
-# Commands by the series that brought them: of the core, then of what a server brings along as a built-in module.
+# Commands by the release series that introduced them. MODULE_COMMANDS come from built-in modules.
 COMMANDS = {
     (6, 0): """acl append asking auth bgrewriteaof bgsave bitcount bitfield bitfield_ro bitop bitpos blpop brpop
         brpoplpush bzpopmax bzpopmin client cluster command config dbsize debug decr decrby del discard dump echo eval
@@ -31,7 +31,7 @@ COMMANDS = {
     (8, 0): "hgetdel hgetex hsetex",
 }
 MODULE_COMMANDS = {(8, 0): "vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrem vsetattr vsim"}
-# Commands of 7.0 and later that consist of subcommands, each with rights of its own.
+# Container commands. Since Redis 7.0, each subcommand has its own ACL permission.
 SUBCOMMANDS = {
     "acl": "cat deluser dryrun genpass getuser help list load log save setuser users whoami",
     "client": "caching getname getredir help id info kill list no-evict no-touch pause reply setinfo setname "
@@ -81,44 +81,47 @@ Series = tuple[int, int]
 
 
 def commands(series: Series, modules: bool = False) -> set[str]:
-    """Names of the commands that a server of this series knows."""
+    """Return the names of the commands in a release series, optionally including those of built-in modules."""
     tables = [COMMANDS, MODULE_COMMANDS] if modules else [COMMANDS]
     return {name for table in tables for since, names in table.items() if since <= series for name in names.split()}
 
 
 def wrong_renames(lines: list[list[str]], series: Series) -> str | None:
-    """What is wrong with the rename-command lines, in their order; new names are secrets and not repeated."""
+    """Return the first error in the rename-command lines, or None. It omits the new names, which are secrets."""
     names = commands(series)
     for line in lines:
         if len(line) != 2:
-            return "[REDIS_RENAME_MALFORMED] must be a command and its new name, or '' to switch it off"
+            return "[REDIS_RENAME_MALFORMED] must be a command and its new name, or '' to disable the command"
         old, new = line[0].lower(), line[1].lower()
         if old not in names:
             return (
                 f"[REDIS_RENAME_UNKNOWN_COMMAND] renames {line[0]!r}, "
-                f"which is not a command of Redis {series[0]}.{series[1]} or is renamed already"
+                f"which is not a command of Redis {series[0]}.{series[1]} or is already renamed"
             )
         names.remove(old)
         if new in names:
-            return f"[REDIS_RENAME_NAME_TAKEN] renames {line[0]!r} to a name that is taken"
+            return f"[REDIS_RENAME_NAME_TAKEN] renames {line[0]!r} to a name that is already in use"
         if new:
             names.add(new)
     return None
 
 
 def wrong_users(lines: list[list[str]], series: Series, channels: bool, modules: bool) -> str | None:
-    """What is wrong with the user lines. channels: new users may use all of them; modules: some are loaded."""
+    """Return the first error in the user lines, or None.
+
+    `channels` is true if new users may access all channels. `modules` is true if modules may be loaded.
+    """
     seen: set[str] = set()
     for line in lines:
         name = line[0] if line else ""
         if not name or re.search(r"[\s\0]", name):
             return "[ACL_USER_NAME_INVALID] must start with the user's name, without spaces"
         if name in seen:
-            return f"[ACL_USER_DUPLICATE] names {name!r} twice"
+            return f"[ACL_USER_DUPLICATE] defines {name!r} twice"
         seen.add(name)
-        found = _Rules(series, channels, modules).wrong(line[1:])
+        found = _Rules(series, channels, modules).find_error(line[1:])
         if found:
-            return with_prefix(f"of {name!r}", found)
+            return with_prefix(f"user {name!r}", found)
     return None
 
 
@@ -134,17 +137,17 @@ class _Rules:
         self.all_keys, self.all_channels, self.granted = False, self.open_channels, False
         self.passwords.clear()
 
-    def wrong(self, rules: list[str]) -> str | None:
-        """The first rule that the server would refuse, without a password in the answer."""
+    def find_error(self, rules: list[str]) -> str | None:
+        """Return the error for the first rule that the server would reject, or None. It contains no password."""
         merged: list[str] = []
         for rule in rules:
             if self.series >= (7, 0) and merged and merged[-1].startswith("(") and not merged[-1].endswith(")"):
                 merged[-1] += " " + rule
             else:
                 merged.append(rule)
-        return next((found for rule in merged if rule for found in [self._user(rule)] if found), None)
+        return next((found for rule in merged if rule for found in [self._check_user_rule(rule)] if found), None)
 
-    def _user(self, rule: str) -> str | None:
+    def _check_user_rule(self, rule: str) -> str | None:
         word, mark, rest = rule.lower(), rule[0], rule[1:]
         if word in ("on", "off") or (word in ("sanitize-payload", "skip-sanitize-payload") and self.series >= (6, 2)):
             return None
@@ -153,7 +156,7 @@ class _Rules:
             return None
         if mark in "><":
             if mark == "<" and rest not in self.passwords:
-                return "[ACL_PASSWORD_NOT_PRESENT] takes a password away that is not there"
+                return "[ACL_PASSWORD_NOT_PRESENT] removes a password that the user does not have"
             (self.passwords.add if mark == ">" else self.passwords.discard)(rest)
             return None
         if mark in "#!":
@@ -161,28 +164,28 @@ class _Rules:
             if not fits or (mark == "!" and mark + rest not in self.passwords):
                 return (
                     "[ACL_PASSWORD_HASH_INVALID] has a hash that is not 64 lower-case hexadecimal digits, "
-                    "or takes one away that is not there"
+                    "or removes a hash that the user does not have"
                 )
             (self.passwords.add if mark == "#" else self.passwords.discard)("!" + rest)
             return None
         if self.series >= (7, 0) and (mark == "(" or word == "clearselectors"):
-            return None if word == "clearselectors" else self._selector(rule)
+            return None if word == "clearselectors" else self._check_selector(rule)
         if word == "reset":
             self._reset()
             return None
-        return self._rule(rule)
+        return self._check_rule(rule)
 
-    def _selector(self, rule: str) -> str | None:
+    def _check_selector(self, rule: str) -> str | None:
         if not rule.endswith(")"):
             return "[ACL_SELECTOR_UNCLOSED] has a selector that is not closed"
         inner = _Rules(self.series, False, self.modules)
         try:
             parts = split_arguments(rule[1:-1])
         except ValueError:
-            return "[ACL_SELECTOR_QUOTE_UNCLOSED] has a quote in a selector that is not closed"
-        return next((found for part in parts for found in [inner._rule(part)] if found), None)
+            return "[ACL_SELECTOR_QUOTE_UNCLOSED] has an unclosed quote in a selector"
+        return next((found for part in parts for found in [inner._check_rule(part)] if found), None)
 
-    def _rule(self, rule: str) -> str | None:
+    def _check_rule(self, rule: str) -> str | None:
         word = rule.lower()
         if word in ("allkeys", "~*", "resetkeys"):
             self.all_keys = word != "resetkeys"
@@ -197,8 +200,8 @@ class _Rules:
         if keys or (rule[:1] == "&" and self.series >= (6, 2)):
             if self.all_keys if keys else self.all_channels:
                 return (
-                    f"[ACL_PATTERN_AFTER_WILDCARD] has {rule!r} after all are allowed; "
-                    f"write {'resetkeys' if keys else 'resetchannels'} before it"
+                    f"[ACL_PATTERN_AFTER_WILDCARD] has the pattern {rule!r} after a rule that allows everything. "
+                    f"Put {'resetkeys' if keys else 'resetchannels'} before it"
                 )
             return (
                 f"[ACL_PATTERN_HAS_SPACE] has {rule!r}, which must not contain spaces"
@@ -206,12 +209,10 @@ class _Rules:
                 else None
             )
         if rule[:1] in ("+", "-") and len(rule) > 1:
-            return self._right(rule[0], word[1:])
-        return (
-            f"[ACL_RULE_UNKNOWN] has {rule!r}, which is not a rule of ACLs in Redis {self.series[0]}.{self.series[1]}"
-        )
+            return self._check_command_rule(rule[0], word[1:])
+        return f"[ACL_RULE_UNKNOWN] has {rule!r}, which is not an ACL rule in Redis {self.series[0]}.{self.series[1]}"
 
-    def _right(self, sign: str, name: str) -> str | None:
+    def _check_command_rule(self, sign: str, name: str) -> str | None:
         if name.startswith("@"):
             self.granted = sign == "+"
             return (
@@ -224,20 +225,20 @@ class _Rules:
             f"[ACL_COMMAND_UNKNOWN] names {name!r}, which is not a command of Redis {self.series[0]}.{self.series[1]}"
         )
         if command not in commands(self.series, modules=True):
-            # Names with a dot belong to modules, which may bring them.
+            # A module may provide commands whose names contain a dot.
             return None if self.modules and "." in command else unknown
         if not bar:
             self.granted = self.granted or sign == "+"
             return None
         if self.series < (7, 0):
-            wrong = sign == "-" or not sub or (self.series < (6, 2) and self.granted)
+            is_invalid = sign == "-" or not sub or (self.series < (6, 2) and self.granted)
             return (
-                f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}: before Redis 7.0 a subcommand is only added, "
-                "to no rights"
-                if wrong
+                f"[ACL_SUBCOMMAND_UNSUPPORTED] has {sign + name!r}, but before Redis 7.0 a subcommand can only be "
+                "allowed, and only if its command is not"
+                if is_invalid
                 else None
             )
-        late = name in SUBCOMMANDS_SINCE_72 and self.series < (7, 2)
+        is_too_new = name in SUBCOMMANDS_SINCE_72 and self.series < (7, 2)
         if command in SUBCOMMANDS:
-            return unknown if late or sub not in SUBCOMMANDS[command].split() else None
+            return unknown if is_too_new or sub not in SUBCOMMANDS[command].split() else None
         return unknown if sign == "-" or not sub or "|" in sub else None

@@ -1,4 +1,4 @@
-"""Which known holes a Redis has: data/advisories.yml held against what its package has closed. Pure."""
+"""Find the known vulnerabilities of a Redis package by comparing data/advisories.yml with its changelog."""
 
 import functools
 import pathlib
@@ -9,61 +9,61 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 
 DATA = pathlib.Path(__file__).parent / "data/advisories.yml"
-# A run restarts what still runs the old program, one instance after the other.
+# The next run performs a rolling restart of the instances that still run the old binary.
 UPGRADE = "apt-get install --only-upgrade {}"
-BUS = "keep others from the bus (cistern_firewall, redis_tls), and upgrade it when there is a newer one"
-OFFER = "let apt see a newer one first (apt-get update, or another redis_package_source), or write redis_tls: off"
-# What only those can use who reach the bus of a cluster.
+BUS = "restrict access to the cluster bus (cistern_firewall or redis_tls), and upgrade when a fix is available"
+OFFER = "make a newer version available first (apt-get update, or another redis_package_source), or set redis_tls: off"
+# The `needs` value of vulnerabilities that require access to the cluster bus.
 PEER = "peer"
 
 
 @functools.cache
 def load():
-    """Return {date, advisories} of the file."""
+    """Return {date, advisories} from data/advisories.yml."""
     return role_files.load(DATA)
 
 
 def open_in(version, closed, bus=True):
-    """Return the advisories that a package has not closed, as holes.open_in() does.
+    """Return the advisories that a package has not fixed. `closed` contains the CVE IDs in its changelog.
 
-    Without a `bus` that others reach than the nodes of a cluster, those that need it do not matter.
+    If `bus` is false, the cluster bus is not exposed, and advisories that require it are omitted.
     """
     known = [each for each in load()["advisories"] if bus or each["needs"] != PEER]
     return holes.open_in(known, version, closed)
 
 
 def open_buses(deployments):
-    """Return the hosts with such a bus: neither the role firewall nor certificates keep it to the nodes."""
+    """Return the hosts whose cluster bus is protected by neither the firewall role nor TLS."""
     clusters = [each for each in deployments.values() if modes.of_deployment(each).has_slots]
     plain = [each for each in clusters if not redis_tls.links(each.get("tls"))]
     return sorted(node["host"] for each in plain for node in each["nodes"] if not node["guarded"])
 
 
 def problems(host, buses=()):
-    """Yield (refuse, sentence, names): what is known of the server that is installed, and TLS where that opens it.
+    """Yield (is_error, message, hosts): an error if enabling TLS exposes a vulnerability, or else a warning.
 
-    On a machine without one it is the server that apt would install. `host` is an Instance, also of a Sentinel alone;
-    `buses` is open_buses().
+    If Redis is not installed, the TLS check uses the apt candidate. `host` is an Instance, possibly with only a
+    Sentinel. `buses` is the result of list_exposed_bus_hosts().
     """
     facts = host.facts or {}
     name, version = installed(facts)
     upgrade = f"upgrade it ({UPGRADE.format(name)})"
-    opened = opened_by_tls(facts)
-    if opened and host.tls() != "off" and (not version or host.tls_found in ("off", "")):
-        first = f"{upgrade} first" if version else OFFER
-        yield True, f"[TLS_VULNERABLE_REDIS] {label_of(host, 'redis_tls')}: {opened}; {first}", [host.name]
+    tls_vulnerability = opened_by_tls(facts)
+    if tls_vulnerability and host.tls() != "off" and (not version or host.tls_found in ("off", "")):
+        remedy = f"{upgrade} first" if version else OFFER
+        yield True, f"[TLS_VULNERABLE_REDIS] {label_of(host, 'redis_tls')}: {tls_vulnerability}; {remedy}", [host.name]
     elif found := open_in(version, facts.get("closed"), host.name in buses):
-        each_text = "; ".join(f"{each['id']}: {each['what']}" for each in found)
+        details = "; ".join(f"{each['id']}: {each['what']}" for each in found)
         fix = BUS if all(each["needs"] == PEER for each in found) else upgrade
         text = (
-            f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has holes that were known on {load()['date']} "
-            f"({each_text}); {fix}"
+            f"[REDIS_KNOWN_VULNERABILITIES] {name} {version} has known vulnerabilities as of {load()['date']} "
+            f"({details}); {fix}"
         )
         yield False, text, [host.name]
 
 
 def is_unjudged(host):
-    """Whether a server is to start with TLS of which nobody knows the package, or its changelog, before it has come."""
+    """Whether a server will start with TLS, and its package cannot be checked until it is installed."""
     facts = host.facts
     if facts is None or host.tls() == "off" or installed(facts)[1]:
         return False
@@ -71,23 +71,23 @@ def is_unjudged(host):
 
 
 def opened_by_tls(facts):
-    """Return what TLS would open with the server that a machine has, or would get; '' where nothing is known of it."""
-    package, which = _package(facts)
+    """Describe the vulnerability that TLS would expose in the installed or candidate package, or return ""."""
+    package, template = _package(facts)
     by_tls = [each for each in open_in(package, facts.get("closed")) if each.get("tls")]
-    return f"with {which.format(package)}, {by_tls[0]['what']} ({by_tls[0]['id']})" if by_tls else ""
+    return f"with {template.format(package)}, {by_tls[0]['what']} ({by_tls[0]['id']})" if by_tls else ""
 
 
 def installed(facts):
-    """Return (name, version) of the package of a machine's server, the version '' where it has none."""
+    """Return (name, version) of the server package. The version is "" if it is not installed."""
     packages = facts.get("packages", {})
     name = next((each for each in holes.SERVERS if each in packages), holes.SERVERS[0])
     return name, packages.get(name, {}).get("version", "")
 
 
 def _package(facts):
-    """Return the version of the server that is installed, else of the one that apt would install, and which it is."""
+    """Return (installed version or else apt candidate, format string that describes it)."""
     name, version = installed(facts)
     if version:
         return version, f"the installed {name} {{}}"
-    # of a source or a version that the run has still to write, another one comes
+    # The candidate is unknown if the run will change the repository or the version pin.
     return "" if facts.get("differing_files") else facts.get("offered", ""), "the Redis {} that apt would install"

@@ -1,4 +1,4 @@
-"""What the instances of a deployment say of their users, put together for people and for programs. Pure."""
+"""Combine the ACL audits of a deployment's instances, and format the report."""
 
 import re
 
@@ -7,20 +7,20 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
-# More of them say nothing to people; the JSON document has all.
+# The maximum number of entries per list in the text report. The JSON document has all of them.
 SHOWN = 8
-# The sign of the rule that allows what ACL LOG has as refused, by its reason.
+# {reason in ACL LOG: prefix of the rule that would allow the denied request}
 SIGNS = {"command": "+", "key": "~", "channel": "&"}
-# Commands that need a pattern of channels.
+# Commands that need a channel pattern.
 ON_CHANNELS = {"publish", "spublish", "subscribe", "ssubscribe", "psubscribe"}
 
 
 def together(deployments, audited):
     """Return {deployment: {instances, silent, users, differ, refused, calls, loses, shared, latency, proposed}}.
 
-    `shared` are commands of `calls` and `loses` that others send as well, {command: who}; `proposed` are rules by user.
-
-    `audited` are {host: result of the module redis_audit}, of the hosts that answered.
+    `audited` is {host: result of redis_audit}. `silent` lists the hosts without a result, and `differ` the users that
+    differ between instances. `shared` is {command: sender} for the commands in `calls` and `loses` that clients other
+    than applications also send. `proposed` is {user: suggested ACL rules}.
     """
     found = {}
     for name, deployment in deployments.items():
@@ -34,23 +34,25 @@ def together(deployments, audited):
                 rules.setdefault(user["name"], {})[host] = (user["on"], user["open"], frozenset(user["rules"].split()))
                 known = users.setdefault(user["name"], {**user, "connected": []})
                 known["connected"] = sorted({*known["connected"], *user["connected"]})
-        about = found[name] = {
+        audit = found[name] = {
             "instances": len(results),
             "silent": [host for host in hosts if host not in results],
             "users": [users[each] for each in sorted(users)],
-            # a failover to another instance would change what they may
-            "differ": sorted(each for each, of in rules.items() if len(set(of.values())) > 1 or len(of) < len(results)),
+            # A failover would change the permissions of these users.
+            "differ": sorted(
+                each for each, by_host in rules.items() if len(set(by_host.values())) > 1 or len(by_host) < len(results)
+            ),
             "refused": [each for each in _refused(results) if not _by_password(each, servers)],
             **{part: _summed(result[part] for result in results.values()) for part in ("calls", "loses")},
             "latency": {host: result["latency"] for host, result in results.items() if result["latency"]},
         }
-        about["shared"] = _shared({**about["calls"], **about["loses"]}, deployment["mode"])
-        about["proposed"] = {**_instead_of_default(about, deployment["mode"]), **_of_refused(about)}
+        audit["shared"] = _shared({**audit["calls"], **audit["loses"]}, deployment["mode"])
+        audit["proposed"] = {**_instead_of_default(audit, deployment["mode"]), **_of_refused(audit)}
     return found
 
 
 def _by_password(refusal, servers):
-    """Whether it is of a server or a program: their certificates are no logins, and a password follows."""
+    """Whether this is a failed certificate login by a server or local service, which then sends a password."""
     user = refusal["user"]
     return refusal["reason"] == "tls-cert" and (user in servers or user.startswith("programs of "))
 
@@ -64,15 +66,18 @@ def _refused(results):
             counts[key]["count"] += each["count"]
             counts[key]["instances"].append(host)
     names = ("user", "reason", "what", "from")
-    return [{**dict(zip(names, key)), **of} for key, of in sorted(counts.items(), key=lambda each: -each[1]["count"])]
+    return [
+        {**dict(zip(names, key)), **totals}
+        for key, totals in sorted(counts.items(), key=lambda each: -each[1]["count"])
+    ]
 
 
 def _shared(calls, mode):
-    """Return {command: who} of what others than applications send as well."""
-    others = {**redis_commands.needed(mode), **dict.fromkeys(("client", "cluster", "time"), "the toolkit")}
-    # of SCRIPT a Sentinel sends KILL alone
-    whole = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
-    return {name: others[whole[name]] for name in calls if whole[name] in others}
+    """Return {command: sender} for the commands that clients other than applications also send."""
+    others = {**redis_commands.needed(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
+    # The only SCRIPT subcommand that Sentinel sends is KILL.
+    parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
+    return {name: others[parents[name]] for name in calls if parents[name] in others}
 
 
 def _summed(parts):
@@ -84,28 +89,28 @@ def _summed(parts):
 
 
 def remember(found, before, today):
-    """Add the day on which an audit has last `seen` each user connected, and `since` when they look for it.
+    """Add `seen`, {user: date last seen connected}, and `since`, the date of the first audit, to each deployment.
 
-    `before` is the document of the last one: servers themselves remember no logins. What it has of one that is silent
-    now stays.
+    Redis keeps no login history, so the dates carry over from `before`, the previous audit's document.
     """
-    for name, about in found.items():
+    for name, audit in found.items():
         last = before.get(name, {})
-        about["since"] = last.get("since", today)
-        now = {user["name"]: today for user in about["users"] if user["connected"]}
-        about["seen"] = {**last.get("seen", {}), **now}
+        audit["since"] = last.get("since", today)
+        now = {user["name"]: today for user in audit["users"] if user["connected"]}
+        audit["seen"] = {**last.get("seen", {}), **now}
 
 
 def lines(found):
-    """Return the report."""
+    """Return the lines of the text report for a result of combine_audits()."""
     text = []
     for name, each in found.items():
-        silent = f", {', '.join(each['silent'])} silent" if each["silent"] else ""
+        silent = f", no response from {', '.join(each['silent'])}" if each["silent"] else ""
         text += [f"{name} ({count_text(each['instances'], 'instance')}{silent})", "", *_users(each)]
-        text += _section("Refused", [_refusal(one) for one in each["refused"]])
-        text += _section("Commands that an application with the rights of the cache would lose", [*_losses(each)])
+        text += _section("Denied requests", [_refusal(one) for one in each["refused"]])
+        text += _section("Commands in use that the cache permissions (cache: true) would deny", [*_losses(each)])
         text += _section(
-            "Held up", [f"{host}: {event} {ms} ms" for host, of in each["latency"].items() for event, ms in of.items()]
+            "Latency spikes",
+            [f"{host}: {event} {ms} ms" for host, events in each["latency"].items() for event, ms in events.items()],
         )
         text += _proposal(each)
         text.append("")
@@ -116,10 +121,10 @@ def _users(each):
     width = max([len(user["name"]) for user in each["users"]], default=0) + 2
     for user in each["users"]:
         state = "" if user["on"] else "off; "
-        state += "[ACL_USER_NOPASS] OPEN TO EVERYBODY; " if user["open"] else ""
-        state += "[ACL_USER_INCONSISTENT] differs between its instances; " if user["name"] in each["differ"] else ""
-        there = f"connected from {', '.join(user['connected'][:SHOWN])}" if user["connected"] else _away(each, user)
-        yield f"  {user['name']:<{width}}{state}{there}"
+        state += "[ACL_USER_NOPASS] NO PASSWORD REQUIRED; " if user["open"] else ""
+        state += "[ACL_USER_INCONSISTENT] differs between instances; " if user["name"] in each["differ"] else ""
+        activity = f"connected from {', '.join(user['connected'][:SHOWN])}" if user["connected"] else _away(each, user)
+        yield f"  {user['name']:<{width}}{state}{activity}"
         yield f"  {'':<{width}}{user['rules']}"
 
 
@@ -130,13 +135,13 @@ def _away(each, user):
 
 
 def _refusal(one):
-    return f"{one['count']} x {one['what']} of {one['user']} from {one['from'] or 'its own machine'} ({one['reason']})"
+    return f"{one['count']} x {one['what']} by {one['user']} from {one['from'] or 'localhost'} ({one['reason']})"
 
 
 def _losses(each):
-    """Yield what is surely of an application first."""
+    """Yield the commands that would be denied, starting with those that only applications send."""
     for name, count in sorted(each["loses"].items(), key=lambda loss: loss[0] in each["shared"]):
-        also = f"; {each['shared'][name]} sends it, too" if name in each["shared"] else ""
+        also = f"; also sent by {each['shared'][name]}" if name in each["shared"] else ""
         yield f"{name.upper()}: {count_text(count, 'call')}{also}"
 
 
@@ -146,19 +151,19 @@ def _section(title, entries):
 
 
 def _instead_of_default(each, mode):
-    """Return {default: rules}, where somebody logs in as that: what was called; which keys are theirs, they know."""
+    """Return {"default": rules for the commands in use} if clients connect as default. Keys are placeholders."""
     user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
     clients = [redis_commands.CLIENTS, *([redis_commands.CLIENTS_OF_CLUSTER] if modes.of(mode).has_slots else [])]
     own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared"]]
-    # before 6.2 there are no rules of channels
+    # Channel rules do not exist before Redis 6.2.
     channels = ["&<its channels>*"] if ON_CHANNELS & {*each["calls"]} and "&" in user["rules"] else []
     return {user["name"]: " ".join([*clients, *own, "~<its keys>*", *channels])}
 
 
 def _of_refused(each):
-    """Return {user: rules} that would allow what those of `redis_users` were refused."""
+    """Return {user: rules that would allow the denied requests} for the users in redis_users."""
     found: dict = {}
     names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
     for one in each["refused"]:
@@ -169,26 +174,30 @@ def _of_refused(each):
 
 
 def _pattern(name):
-    """Return what fits names that differ in their numbers; a sign that a rule cannot have may be any."""
+    """Return a glob pattern with "*" for the numbered parts of a name and "?" for characters invalid in a rule."""
     safe = re.sub(r"[\s*?\[\]\\\"']", "?", name)
     found = re.sub(r"(?<=:)[^:]*\d[^:]*|\d+", "*", safe)
-    # a name of numbers alone would open everything
+    # A purely numeric name would become a pattern that matches everything.
     return found if found.strip("*:") else safe
 
 
 def _proposal(each):
-    """Return what is proposed, as it goes into an inventory; whether a refusal was right, people judge."""
+    """Return the suggested rules in inventory syntax. The operator decides whether a denial was intended."""
     rules, text = dict(each["proposed"]), []
     by_default = rules.pop(redis_users.DEFAULT, "")
     if rules:
-        text += ["", "  If they are to do what they were refused, add to their rules in redis_users:"]
+        text += ["", "  To allow the denied requests, add these rules in redis_users:"]
         text += [f"    {user}: {more}" for user, more in rules.items()]
     if by_default:
         text += [
             "",
-            "  Somebody logs in as default, who may do everything. What was called here needs no more than this:",
+            "  Clients connect as default, which has all permissions. This user covers the commands in use:",
             f"    redis_users: [{{name: <application>, rules: '{by_default}', password: <from the vault>}}]",
         ]
-        unsure = " ".join(f"+{name}" for name in sorted(each["calls"]) if name in each["shared"])
-        text += [f"    and of these what it sends, which others here do as well: {unsure}"] if unsure else []
+        ambiguous = " ".join(f"+{name}" for name in sorted(each["calls"]) if name in each["shared"])
+        text += (
+            [f"    Add any of these that the application sends (other clients use them): {ambiguous}"]
+            if ambiguous
+            else []
+        )
     return text

@@ -1,4 +1,4 @@
-"""What is wrong with redis_backup: of each instance, and of the deployments beside each other. Pure."""
+"""Validate redis_backup, for each instance and across deployments."""
 
 import posixpath
 import re
@@ -11,9 +11,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import by_deployment
 
 NAME = "redis_backup"
-# What restic takes in front of a repository (its manual, "Preparing a new repository").
+# Repository prefixes that restic accepts (restic manual, "Preparing a new repository").
 CARRIERS = ("sftp:", "rest:http://", "rest:https://", "s3:", "swift:", "b2:", "azure:", "gs:", "rclone:")
-# Said by other keys, or for another purpose.
+# Environment variables that conflict with the keys `repository` and `password`.
 COMPUTED = (
     "RESTIC_REPOSITORY",
     "RESTIC_REPOSITORY_FILE",
@@ -21,7 +21,7 @@ COMPUTED = (
     "RESTIC_PASSWORD_FILE",
     "RESTIC_PASSWORD_COMMAND",
 )
-# What stands before a host lets somebody in; only as scp writes it is it a user without a password.
+# The part before the host may contain credentials. Only in scp syntax is it just a user name.
 _ADDRESS = re.compile(r"((?:sftp|rest|s3):)?(\w*:?//)?([^/]*@)?")
 _SFTP = re.compile(
     r"sftp://([^@/:\s]+@)?(\[[\da-f:.]+\]|[^@/:\s\[\]]+)(:\d+)?/\S+|sftp:([^@/:\s]+@)?[^@/:\s\[\]]+:(?![^/]*@)\S+",
@@ -30,17 +30,17 @@ _SFTP = re.compile(
 
 
 def shown(repository):
-    """Return a repository as anybody may read it: without the user and the password of its address."""
+    """Return a repository address without its credentials, for logs and world-readable files."""
     return _ADDRESS.sub(_without_login, repository, count=1)
 
 
 def _without_login(found):
-    carrier, scheme, login = found.groups("")
-    return carrier + scheme + (login if carrier == "sftp:" and not scheme and ":" not in login else "")
+    backend, scheme, login = found.groups("")
+    return backend + scheme + (login if backend == "sftp:" and not scheme and ":" not in login else "")
 
 
 def problems(instance):
-    """Yield what is wrong with the backup of an instance, beyond what the types of its keys say."""
+    """Yield the errors in an instance's redis_backup that the argument specification does not detect."""
     declared = instance.values.get(NAME)
     if not isinstance(declared, dict) or not declared:
         return
@@ -53,11 +53,11 @@ def problems(instance):
     password = declared.get("password")
     if isinstance(password, str) and 0 < len(password) < SHORTEST_PASSWORD:
         yield (
-            f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters; "
-            f"write at least {SHORTEST_PASSWORD}"
+            f"[VAR_PASSWORD_TOO_SHORT] {where}: password has {len(password)} characters. "
+            f"Use at least {SHORTEST_PASSWORD}"
         )
     if isinstance(password, str) and re.search(r"[\n\r\0]", password):
-        yield f"[VAR_LINE_BREAK] {where}: password has a line break; write it on one line"
+        yield f"[VAR_LINE_BREAK] {where}: password contains a line break. Remove it"
     yield from (with_context(where, text) for text in [*_environment(declared), *_times(declared), *_keep(declared)])
 
 
@@ -71,7 +71,7 @@ def _repository(declared, instance):
             f"{', '.join(CARRIERS)}, not '{shown(repository)}'"
         )
     elif re.search(r"[\s'\"]", repository):
-        yield "[BACKUP_PATH_INVALID_CHARACTER] repository: has a blank or a quote"
+        yield "[BACKUP_PATH_INVALID_CHARACTER] repository: must not contain spaces or quotes"
     if repository.startswith("sftp:"):
         if not _SFTP.fullmatch(repository):
             yield (
@@ -81,8 +81,8 @@ def _repository(declared, instance):
         for key in ("ssh_key", "known_hosts"):
             if not declared.get(key):
                 yield (
-                    f"[VAR_MISSING_KEY] {key}: is missing, which sftp: needs: "
-                    "nobody types a password or confirms a host at night"
+                    f"[VAR_MISSING_KEY] {key}: is required for an sftp: repository, "
+                    "because scheduled backups cannot prompt for a password or a host key"
                 )
 
 
@@ -90,11 +90,11 @@ def _environment(declared):
     values = declared.get("environment")
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in COMPUTED:
-            yield f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is computed; write repository and password"
+            yield f"[BACKUP_ENVIRONMENT_RESERVED] environment: {name} is reserved. Use the keys repository and password"
         elif not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", str(name)):
-            yield f"[BACKUP_ENVIRONMENT_NAME_INVALID] environment: {name!r} is no name of a variable"
+            yield f"[BACKUP_ENVIRONMENT_NAME_INVALID] environment: {name!r} is not a valid variable name"
         elif not isinstance(value, str):
-            yield f"[VAR_WRONG_TYPE] environment: {name} must be text (in quotes)"
+            yield f"[VAR_WRONG_TYPE] environment: {name} must be a string (in quotes)"
 
 
 def _times(declared):
@@ -104,7 +104,7 @@ def _times(declared):
             continue
         if isinstance(value, str) and not is_calendar(value):
             yield (
-                f"[VAR_INVALID_SCHEDULE] {key}: must be OnCalendar of systemd, such as hourly, "
+                f"[VAR_INVALID_SCHEDULE] {key}: must be a systemd OnCalendar expression, such as hourly, "
                 f"daily or '*-*-* 03:15', not '{value}'"
             )
 
@@ -115,13 +115,13 @@ def _keep(declared):
         return
     counts = {name: integer(count, 1) for name, count in keep.items()}
     for name in [name for name, count in counts.items() if count < 0]:
-        yield f"[VAR_OUT_OF_RANGE] keep: {name} is {counts[name]}; write how many are kept"
+        yield f"[VAR_OUT_OF_RANGE] keep: {name} must be 0 or more, not {counts[name]}"
     if not any(counts.values()):
-        yield "[BACKUP_RETENTION_EMPTY] keep: keeps none; write at least one, such as {daily: 7}"
+        yield "[BACKUP_RETENTION_EMPTY] keep: retains no backups. Keep at least one, such as {daily: 7}"
 
 
 def check(instances):
-    """Yield (refuse, sentence, names of hosts) about the deployments beside each other."""
+    """Yield (is_error, message, hosts) about repositories that are inconsistent, shared or local."""
     declared: dict = {}
     spread_clusters = set()
     for name, members in by_deployment(instances).items():
@@ -130,8 +130,8 @@ def check(instances):
         if any(each != written[0] for each in written):
             yield (
                 True,
-                f"[VAR_DIFFERS_BETWEEN_HOSTS] deployment {name}: {NAME} differs between its hosts; write it once, "
-                "into its group_vars",
+                f"[VAR_DIFFERS_BETWEEN_HOSTS] deployment {name}: {NAME} differs between its hosts. Set it once, "
+                "in the deployment's group_vars",
                 hosts,
             )
         if isinstance(written[0], dict) and isinstance(written[0].get("repository"), str):
@@ -143,8 +143,8 @@ def check(instances):
         for other in list(declared)[: list(declared).index(name)]:
             if within(paths[name], paths[other]) or within(paths[other], paths[name]):
                 text = (
-                    f"[BACKUP_REPOSITORY_SHARED] deployments {other} and {name}: have one repository, "
-                    f"{shown(repository)}; give each its own"
+                    f"[BACKUP_REPOSITORY_SHARED] deployments {other} and {name}: share the repository "
+                    f"{shown(repository)}. Use a separate repository for each"
                 )
                 yield True, text, [*declared[other][1], *hosts]
         if repository.startswith("/") and name in spread_clusters:
@@ -155,15 +155,15 @@ def check(instances):
             yield True, text, hosts
         elif repository.startswith("/"):
             text = (
-                f"[BACKUP_REPOSITORY_LOCAL] deployment {name}: {repository} is on the machines themselves, "
-                "unless it is a mount from elsewhere: "
+                f"[BACKUP_REPOSITORY_LOCAL] deployment {name}: {repository} is a local directory. "
+                "Unless it is a network mount, "
             )
-            yield False, text + "what takes a machine takes its backups along", hosts
+            yield False, text + "losing a machine also loses its backups", hosts
 
 
 def _path(repository):
-    """Return where a repository lies, as one path: however its address is written."""
-    # an absolute path is the same for each user
+    """Return a repository's location as a normalized path, so that different address forms compare equal."""
+    # An absolute path does not depend on the user.
     text = re.sub(r"^sftp://([^/]*?)(?::22)?/", r"sftp:\1:", repository)
     text = re.sub(r"^sftp:[^/]*@(?=[^/]*:/)", "sftp:", text)
     return posixpath.normpath(re.sub(r"^(\w+:)https?://", r"\1", shown(text)))

@@ -1,61 +1,60 @@
-"""Whether anybody can speak TLS with a deployment by the protocols and ciphers that its inventory allows.
+"""Check that clients can connect with the configured TLS protocols and ciphers.
 
-A server takes whatever is spelled rightly, and then nobody may come in any more, the next run neither. Pure.
+The server accepts any syntactically valid setting, even one that locks out all clients, including the next run.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.plugin_utils.common import issued
 
-# What a Sentinel has in common with the instances that it watches.
+# The directives that a Sentinel inherits from the instances that it monitors.
 SHARED = ("tls-protocols", "tls-ciphers", "tls-ciphersuites")
-# What programs on hosts speak.
+# The protocols that Cistern's clients on the hosts support.
 PROTOCOLS = ("TLSv1.2", "TLSv1.3")
-# What clients offer that are not told otherwise, and what there is besides.
+# The TLS 1.3 cipher suites that clients offer by default, then all of them.
 USUAL = ("TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256")
 SUITES = (*USUAL, "TLS_AES_128_CCM_SHA256", "TLS_AES_128_CCM_8_SHA256")
 
 
 def problems(instance):
-    """Yield what is wrong with those of an instance, as sentences."""
+    """Yield the errors in an instance's TLS protocols and ciphers."""
     settings = instance.directives()
-    # a list or a number is told as such
+    # The directive check reports values that are not strings.
     protocols, ciphers, suites = (settings[name] if isinstance(settings.get(name), str) else "" for name in SHARED)
-    # servers take them in any case
-    spoken = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
-    if not spoken:
+    # Protocol names are case-insensitive.
+    enabled = [name for name in PROTOCOLS if name.lower() in (protocols or " ".join(PROTOCOLS)).lower().split()]
+    if not enabled:
         yield (
-            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(SHARED[0])[0]}: programs on hosts speak none of these; "
-            "add TLSv1.2 or TLSv1.3"
+            f"[TLS_PROTOCOLS_UNUSABLE] {instance.where(SHARED[0])[0]}: Cistern supports none of these protocols. "
+            "Add TLSv1.2 or TLSv1.3"
         )
     named = suites.split(":") if suites else []
     unknown = [name for name in named if name not in SUITES]
     if unknown:
         yield (
-            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(SHARED[2])[0]}: {unknown[0]} is no cipher of TLS 1.3; "
-            f"write some of {', '.join(SUITES)}, "
-            "with a colon between them"
+            f"[TLS_CIPHERSUITE_UNKNOWN] {instance.where(SHARED[2])[0]}: {unknown[0]} is not a TLS 1.3 cipher suite. "
+            f"Use a colon-separated list from {', '.join(SUITES)}"
         )
-    elif named and "TLSv1.3" in spoken and not {*named} & {*USUAL}:
-        # TLS 1.2 beside it does not help: the version is agreed on first
+    elif named and "TLSv1.3" in enabled and not {*named} & {*USUAL}:
+        # Allowing TLS 1.2 as well does not help, because the version is negotiated first.
         yield (
-            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(SHARED[2])[0]}: usual clients offer none of these; "
-            f"add {USUAL[0]}"
+            f"[TLS_CIPHERSUITES_UNUSABLE] {instance.where(SHARED[2])[0]}: clients offer none of these by default. "
+            f"Add {USUAL[0]}"
         )
     if ciphers:
-        wrong = _wrong(ciphers, spoken == ["TLSv1.2"], bool(issued.certificate(instance.authority, instance.name)))
-        if wrong:
-            yield with_context(instance.where(SHARED[1])[0], wrong)
+        error = _wrong(ciphers, enabled == ["TLSv1.2"], bool(issued.certificate(instance.authority, instance.name)))
+        if error:
+            yield with_context(instance.where(SHARED[1])[0], error)
 
 
 def shared(instance):
-    """Return those that are written for an instance."""
+    """Return the protocol and cipher directives that are set for an instance."""
     settings = instance.directives()
     return {name: settings[name] for name in SHARED if settings.get(name)}
 
 
-def _wrong(ciphers, are_needed, of_somebody_else):
-    """Return what is wrong with the ciphers of TLS 1.2, '' where there is nothing; 1.3 has its own."""
-    # it takes 20 ms, which an inventory without them does not pay
+def _wrong(ciphers, are_needed, has_external_certificate):
+    """Return the error in the TLS 1.2 ciphers, or "". `are_needed` is true if TLS 1.3 is disabled."""
+    # The import takes 20 ms, so do it only if ciphers are configured.
     import ssl
 
     context, client = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.create_default_context()
@@ -63,15 +62,15 @@ def _wrong(ciphers, are_needed, of_somebody_else):
         context.set_ciphers(ciphers)
     except ssl.SSLError:
         return (
-            "[TLS_CIPHERS_UNKNOWN] has no cipher of TLS 1.2; `openssl ciphers` lists them, "
-            "and those of TLS 1.3 go into tls-ciphersuites"
+            "[TLS_CIPHERS_UNKNOWN] contains no TLS 1.2 cipher. See `openssl ciphers`; "
+            "TLS 1.3 cipher suites belong in tls-ciphersuites"
         )
-    # a key that the toolkit makes is EC
-    keys = ("auth-ecdsa", "auth-rsa") if of_somebody_else else ("auth-ecdsa",)
+    # Cistern generates only EC keys.
+    keys = ("auth-ecdsa", "auth-rsa") if has_external_certificate else ("auth-ecdsa",)
     common = {each["name"] for each in client.get_ciphers()}
     if are_needed and not [each for each in context.get_ciphers() if each["auth"] in keys and each["name"] in common]:
         return (
-            "[TLS_CIPHERS_UNUSABLE] no client shares one of these with keys that are EC; "
-            "add ECDHE-ECDSA-AES256-GCM-SHA384, or allow TLSv1.3"
+            "[TLS_CIPHERS_UNUSABLE] clients support none of these ciphers with an EC key. "
+            "Add ECDHE-ECDSA-AES256-GCM-SHA384, or allow TLSv1.3"
         )
     return ""

@@ -1,4 +1,4 @@
-"""A Redis Cluster of the inventory: what its planner is told of it, and what the planner says of what was found."""
+"""Build the cluster planner's input from the inventory, and run the planner on the observed nodes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 
 def declared(members, nodes, options):
-    """Return what a deployment has more where it is a cluster, {nodes, replicas, rebalance}; else nothing."""
+    """Return a cluster's additional deployment keys, {nodes, replicas, rebalance, leaving, gone}, or else {}."""
     first = members[0]
     if not modes.of(first.get("redis_mode", options)).has_slots:
         return {}
@@ -34,41 +34,40 @@ def declared(members, nodes, options):
             for each, node in zip(members, nodes)
         ],
         "replicas": integer(first.get("redis_cluster_replicas", options), 1),
-        # a word that is none is told by the check of the variables
+        # Variable validation reports values that are not booleans.
         "rebalance": boolean(rebalance, strict=False),
-        # nodes that are to be taken away, and the names of all hosts that go
+        # The nodes to remove, and the names of all removed or replaced hosts.
         "leaving": [],
         "gone": [],
     }
 
 
 def replaced(instances):
-    """Return the names of the hosts whose place another one of their cluster takes."""
+    """Return the names of the hosts that another host of their cluster replaces (redis_replace)."""
     known = {each.name: each for each in instances}
     pairs = [(each, known.get(str(each.values.get("redis_replace") or ""))) for each in instances]
     return {
-        gone.name
-        for each, gone in pairs
-        if gone
+        old.name
+        for each, old in pairs
+        if old
         and modes.of(each.mode()).has_slots
-        and each.values.get("redis_deployment") == gone.values.get("redis_deployment")
-        # itself, or one that takes a place itself
-        and not gone.values.get("redis_replace")
+        and each.values.get("redis_deployment") == old.values.get("redis_deployment")
+        # A host cannot replace itself, or a host that is itself a replacement.
+        and not old.values.get("redis_replace")
     }
 
 
 def _bus_port(instance, options):
-    """Return the port at which the others reach the bus of an instance."""
+    """Return the cluster bus port that other nodes connect to."""
     return integer(instance.directives().get("cluster-announce-bus-port"), 0) or instance.bus_port(options)
 
 
 def differing(deployments, observed):
-    """Return (names of the clusters that are not what is declared, what keeps one from becoming so, risks).
+    """Return (names of the clusters that differ from the inventory, errors, warnings).
 
-    The latter are sentences. `observed` are {host: result of the module observe}. What a host that was not asked would
-    say, nobody knows here.
+    `observed` is {host: result of the observe module}. A cluster with an unobserved node is skipped.
     """
-    found, wrong, risks = [], [], []
+    changing, errors, warnings = [], [], []
     for name, deployment in deployments.items():
         if not modes.of_deployment(deployment).has_slots:
             continue
@@ -79,17 +78,17 @@ def differing(deployments, observed):
         }
         if not all(node["endpoint"] in views for node in deployment["nodes"]):
             continue
-        risks += [
+        warnings += [
             with_context(f"deployment {name}", _stranger(each)) for each in strangers(deployment, {"nodes": views})
         ]
         if libraries := functions.find_inconsistent({"nodes": views}):
-            risks.append(
+            warnings.append(
                 f"[CLUSTER_FUNCTIONS_DIFFER] deployment {name}: the function libraries {', '.join(libraries)} are "
                 "missing or different on some primaries. Load them on all primaries with FUNCTION LOAD REPLACE"
             )
         if any(observed.get(node["host"]) for node in deployment["leaving"]):
-            # its machine is there, and the node was not asked: the run does
-            found.append(name)
+            # A node that is being removed is reachable but was not queried. The module queries it later.
+            changing.append(name)
             continue
         try:
             have = as_configured(deployment, {"nodes": views})
@@ -97,42 +96,41 @@ def differing(deployments, observed):
                 # The first node's host runs the module, so its confirmations apply.
                 first = observed[deployment["nodes"][0]["host"]].get("instance") or {}
                 hazards.guard(steps, deployment, have, first.get("confirm", ()))
-                found.append(name)
+                changing.append(name)
         except Silent:
-            # the run may start them
-            found.append(name)
+            # The run may start the unresponsive nodes.
+            changing.append(name)
         except Refused as error:
-            wrong += [with_context(f"deployment {name}", reason) for reason in error.args]
-    return found, wrong, risks
+            errors += [with_context(f"deployment {name}", reason) for reason in error.args]
+    return changing, errors, warnings
 
 
 def left_alone(deployments, playing):
-    """Return what is wrong where nodes leave a cluster and none that stays is in the run, to empty and forget them."""
+    """Return an error for each cluster that loses nodes while none of its remaining nodes is in the run."""
     return [
-        f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its hosts that stay is in this run, "
-        "and they have to forget those that leave; run "
-        "it without --limit"
+        f"[CLUSTER_REMOVAL_PARTIAL] deployment {name}: none of its remaining hosts is in this run, "
+        "but they must forget the removed nodes. Run without --limit"
         for name, deployment in deployments.items()
         if deployment.get("leaving") and not {node["host"] for node in deployment["nodes"]} & {*playing}
     ]
 
 
-def _stranger(stranger):
-    where = ":".join(stranger.endpoint.rsplit(" ", 1))
-    if stranger.lost:
-        does = (
-            "[CLUSTER_UNKNOWN_NODE_DOWN] does not answer; take it out by playbooks/redis_remove.yml, "
-            "with its host in the inventory"
+def _stranger(node):
+    where = ":".join(node.endpoint.rsplit(" ", 1))
+    if node.lost:
+        detail = (
+            "[CLUSTER_UNKNOWN_NODE_DOWN] does not respond. Add its host to the inventory, "
+            "then remove it with playbooks/redis_remove.yml"
         )
     else:
-        serves = f"serves {redis_slots.shown(stranger.slots)}" if stranger.slots else "serves no slots"
-        does = (
-            f"[CLUSTER_UNKNOWN_NODE] {serves}; write its host into the inventory, "
-            "or see docs/redis-cluster.md if you do not know it"
+        serves = f"serves {redis_slots.shown(node.slots)}" if node.slots else "serves no slots"
+        detail = (
+            f"[CLUSTER_UNKNOWN_NODE] {serves}. Add its host to the inventory, "
+            "or see docs/redis-cluster.md if you do not recognize it"
         )
-    return with_prefix(f"{where} is a node of it that the inventory lacks, and", does)
+    return with_prefix(f"the cluster node {where} is not in the inventory and", detail)
 
 
 def _view(node, result):
-    silent = {"answers": False, "why": "its server does not run"}
-    return (result.get("instance") or {}).get("node") or silent
+    stopped = {"answers": False, "why": "the server is not running"}
+    return (result.get("instance") or {}).get("node") or stopped

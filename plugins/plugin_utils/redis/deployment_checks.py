@@ -1,4 +1,4 @@
-"""What is wrong with a deployment as a whole: its instances beside each other, its Sentinels, its risks."""
+"""Validate each deployment as a whole: consistency between its instances, its Sentinels and its risks."""
 
 import ipaddress
 import itertools
@@ -14,27 +14,25 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import links as
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import by_deployment, linked
 
-# Variables of a deployment: each of its hosts has to say the same.
+# These variables must be equal on all hosts of a deployment.
 SHARED = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
     *("redis_ca_certificate", "redis_ca_key"),
 )
-DIFFERS = (
-    "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts; write it once, into the group_vars of the deployment"
-)
+DIFFERS = "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts. Set it once, in the deployment's group_vars"
 SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "master-reboot-down-after-period")
 
 
 def check(instances, sentinel_hosts, deployments, options):
-    """Yield (refuse, sentence, names of hosts)."""
-    everyone = {each.name: each for each in [*instances, *sentinel_hosts]}
+    """Yield (is_error, message, hosts) for all deployments."""
+    by_name = {each.name: each for each in [*instances, *sentinel_hosts]}
     for name, members in by_deployment(instances).items():
         deployment, hosts = deployments[name], [each.name for each in members]
         mode = modes.of_deployment(deployment)
         if not mode.linked:
-            # one that cannot be read is told by itself
+            # An invalid redis_mode is reported separately.
             if any(each.linked() for each in members) and not any("redis_mode" in each.broken for each in members):
                 yield True, with_context(f"deployment {name}", DIFFERS.format("redis_mode")), hosts
             continue
@@ -45,14 +43,14 @@ def check(instances, sentinel_hosts, deployments, options):
         ]:
             yield True, with_context(f"deployment {name}", text), hosts
         if mode.has_slots:
-            for refuse, text in redis_cluster_checks.problems(deployment, members, options):
-                yield refuse, with_context(f"deployment {name}", text), hosts
+            for is_error, text in redis_cluster_checks.problems(deployment, members, options):
+                yield is_error, with_context(f"deployment {name}", text), hosts
             continue
         for text in [*_risks(deployment, members), *redis_links.risks(members, deployment["mode"])]:
             yield False, with_context(f"deployment {name}", text), hosts
         if mode.has_sentinels:
-            for refuse, text in _sentinels(deployment, members, everyone):
-                yield refuse, with_context(f"deployment {name}", text), hosts
+            for is_error, text in _sentinels(deployment, members, by_name):
+                yield is_error, with_context(f"deployment {name}", text), hosts
     yield from redis_tls.of_deployments(by_deployment(instances), deployments)
     yield from redis_cluster_checks.misplaced(instances)
     yield from _endpoints(deployments)
@@ -63,7 +61,7 @@ def check(instances, sentinel_hosts, deployments, options):
                 where = label_of(each, "redis_sentinel_deployments")
                 yield (
                     True,
-                    f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: no deployment with redis_mode sentinel is called {name}",
+                    f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: {name} is not a deployment with redis_mode: sentinel",
                     [each.name],
                 )
 
@@ -82,69 +80,70 @@ def _members(deployment, members, options):
     if deployment["initial"] is None:
         where = label_of(members[0], "redis_initial_primary")
         yield (
-            f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is none of its hosts; "
-            "write the name of one of them"
+            f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is not a host of this "
+            "deployment. Use the inventory name of one of its hosts"
         )
     for each in members:
         if is_loopback(connectable(each.address())):
             yield (
-                f"[REDIS_ADDRESS_LOOPBACK] {each.name} is at {each.address()}, which the others cannot reach; "
-                "write its redis_address"
+                f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.address()}, which other hosts cannot "
+                "reach. Set its redis_address"
             )
         elif all(is_loopback(address.lstrip("-")) for address in each.bind()):
             yield (
                 f"[REDIS_BIND_LOOPBACK_ONLY] {label_of(each, 'redis_bind')}: "
-                f"{each.name} listens on its own machine alone; add {each.address()}"
+                f"{each.name} listens only on loopback. Add {each.address()}"
             )
         elif "redis_bind" not in each.values and not _is_ip(each.address()) and not modes.of(each.mode()).has_slots:
             yield (
-                f"[REDIS_BIND_REQUIRED] {each.name} is at the name {each.address()}; write redis_bind, "
-                "the addresses to listen on"
+                f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_bind to "
+                "the IP addresses to listen on"
             )
     limits = {each.name: each.maxmemory() for each in members}
     biggest = max(limits, key=lambda host: limits[host] or float("inf"))
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
             yield (
-                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory of {host} is {limit >> 20} MiB, and {biggest} may hold "
-                f"{limits[biggest] >> 20 or 'without limit'}: as its replica, {host} could not; write the same for both"
+                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory (MiB) is {limit >> 20} on {host} but "
+                f"{limits[biggest] >> 20 or 'unlimited'} on {biggest}, so {host} may be unable to hold all data. "
+                "Use the same value for both"
             )
-    wants = max(integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
-    if wants > len(members) - 1 and not modes.of_deployment(deployment).has_slots:
+    min_replicas = max(integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
+    if min_replicas > len(members) - 1 and not modes.of_deployment(deployment).has_slots:
         yield (
-            f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {wants}, "
-            f"and it has {len(members) - 1} replicas: no write would ever be taken"
+            f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {min_replicas}, "
+            f"but there are {len(members) - 1} replicas, so all writes would be rejected"
         )
 
 
 def _risks(deployment, members):
     if len(members) == 1:
-        yield "[REDIS_SINGLE_INSTANCE] has one instance, so nothing takes over when it fails; add a host to its group"
+        yield "[REDIS_SINGLE_INSTANCE] has only one instance, so no failover is possible. Add a host to its group"
     if len(members) == 2 and integer(members[0].directives().get("min-replicas-to-write"), 0) == 1:
         yield (
-            "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica, and min-replicas-to-write is 1: "
-            "without that replica no write is taken; "
-            "add a third host, or write min-replicas-to-write: 0 into redis_group_config"
+            "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica and min-replicas-to-write is 1, "
+            "so writes are rejected whenever that replica is down. "
+            "Add a third host, or set min-replicas-to-write: 0 in redis_group_config"
         )
     settings = members[0].directives()
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield (
-            "[REDIS_PERSISTENCE_DISABLED] keeps nothing on disk (no save, no appendonly): "
-            "a primary that crashes and starts again within "
-            "down-after-milliseconds comes back empty, and its replicas copy that; keep a save point"
+            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). "
+            "A primary that restarts within down-after-milliseconds comes back empty, "
+            "and its replicas then lose their data too. Keep a save point"
         )
 
 
-def _sentinels(deployment, members, everyone):
-    """Yield (refuse, sentence) about the Sentinels of a deployment."""
-    hosts = [everyone[each["host"]] for each in deployment["sentinels"]]
+def _sentinels(deployment, members, by_name):
+    """Yield (is_error, message) about the Sentinels of a deployment."""
+    hosts = [by_name[each["host"]] for each in deployment["sentinels"]]
     count, quorum = len(hosts), deployment["quorum"]
     where = label_of(members[0], "redis_sentinel_quorum")
     if not 1 <= quorum <= count:
         yield (
             True,
-            f"[SENTINEL_QUORUM_INVALID] {where}: {quorum} is not possible with {count} Sentinels; "
-            f"write from 1 to {count}, or leave it out",
+            f"[SENTINEL_QUORUM_INVALID] {where}: {quorum} is not possible with {count} Sentinels. "
+            f"Use 1 to {count}, or remove it to use the majority",
         )
     elif quorum == 1 < count:
         yield (
@@ -155,35 +154,35 @@ def _sentinels(deployment, members, everyone):
     if len(machines) < len(hosts):
         yield (
             True,
-            "[SENTINEL_DUPLICATE_ON_MACHINE] two of its Sentinels are on one machine; "
-            "name one host of each machine in the group redis_sentinel",
+            "[SENTINEL_DUPLICATE_ON_MACHINE] two of its Sentinels are on the same machine. "
+            "List only one host per machine in the group redis_sentinel",
         )
     elif len(machines) == 1:
         yield (
             True,
             (
-                f"[SENTINEL_SINGLE_MACHINE] its Sentinel is on one machine alone ({hosts[0].machine[0]}), "
-                "which nobody would notice to be gone; "
-                "put hosts on three machines into the group redis_sentinel"
+                f"[SENTINEL_SINGLE_MACHINE] has a Sentinel on only one machine ({hosts[0].machine[0]}), "
+                "so no failover is possible if that machine fails. "
+                "Add hosts on three machines to the group redis_sentinel"
             ),
         )
     elif count == 2:
         yield (
             False,
-            "[SENTINEL_COUNT_TOO_LOW] has 2 Sentinels: when one is lost, "
-            "the other has no majority and nobody fails over; have 3",
+            "[SENTINEL_COUNT_TOO_LOW] has 2 Sentinels. If one fails, "
+            "the other has no majority and cannot fail over. Use 3",
         )
     elif count % 2 == 0:
         yield (
             False,
-            f"[SENTINEL_COUNT_EVEN] has {count} Sentinels, which stand the loss of no more than {count - 1} would; "
-            "have an odd number",
+            f"[SENTINEL_COUNT_EVEN] has {count} Sentinels, which tolerate no more failures than {count - 1}. "
+            "Use an odd number",
         )
     if len({str(each.sentinel_password()) for each in hosts}) > 1:
         yield (
             True,
-            "[VAR_DIFFERS_BETWEEN_HOSTS] redis_sentinel_password differs between its Sentinels; write it once, "
-            "into group_vars/all",
+            "[VAR_DIFFERS_BETWEEN_HOSTS] redis_sentinel_password differs between its Sentinels. Set it once, "
+            "in group_vars/all",
         )
     secrets = {"redis_password": members[0].values.get("redis_password")}
     secrets["redis_sentinel_password"] = hosts[0].sentinel_password() if hosts else None
@@ -192,40 +191,44 @@ def _sentinels(deployment, members, everyone):
             yield (
                 True,
                 (
-                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {label_of(members[0], variable)}: has a blank or a quote, "
-                    "and Sentinel writes its passwords "
-                    "without quotes, so that it could not read its own file again; write one without"
+                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {label_of(members[0], variable)}: contains a space or a "
+                    "quote. Sentinel saves passwords unquoted and could not read its configuration file again. "
+                    "Use a password without these characters"
                 ),
             )
-    closed = not boolean(members[0].values.get("redis_default_user", True), strict=False)
-    if closed and secrets["redis_password"] and secrets["redis_password"] == secrets["redis_sentinel_password"]:
+    is_default_disabled = not boolean(members[0].values.get("redis_default_user", True), strict=False)
+    if (
+        is_default_disabled
+        and secrets["redis_password"]
+        and secrets["redis_password"] == secrets["redis_sentinel_password"]
+    ):
         yield (
             False,
             (
-                "[SENTINEL_ADMIN_PASSWORD_REUSED] its Sentinels have the password of redis_password, "
-                "so that all who ask them for the primary could do "
-                "everything as cistern-admin; write redis_sentinel_password"
+                "[SENTINEL_ADMIN_PASSWORD_REUSED] its Sentinels use redis_password, "
+                "so every Sentinel client could log in as cistern-admin with all permissions. "
+                "Set a separate redis_sentinel_password"
             ),
         )
     for each in hosts:
         if "redis_sentinel_bind" not in each.values and not _is_ip(each.address()):
             yield (
                 True,
-                f"[SENTINEL_BIND_REQUIRED] {each.name} is at the name {each.address()}; write redis_sentinel_bind, "
-                "the addresses to listen on",
+                f"[SENTINEL_BIND_REQUIRED] {each.name} uses the host name {each.address()}. Set redis_sentinel_bind "
+                "to the IP addresses to listen on",
             )
     if any(each.sentinel_password() is None for each in hosts):
-        yield True, "[VAR_MISSING] a Sentinel of it has no redis_sentinel_password; write it into group_vars/all"
+        yield True, "[VAR_MISSING] one of its Sentinels has no redis_sentinel_password. Set it in group_vars/all"
     for key, value in (members[0].values.get("redis_sentinel_config") or {}).items():
         origin = label_of(members[0], "redis_sentinel_config")
         if key not in SENTINEL_SETTINGS:
             yield (
                 True,
-                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a setting of a monitor; "
-                f"write {', '.join(SENTINEL_SETTINGS)}",
+                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported monitor setting. "
+                f"Use {', '.join(SENTINEL_SETTINGS)}",
             )
         elif integer(value, 0) < 1 or isinstance(value, bool):
-            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be a whole number from 1 on, not {value!r}"
+            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be a positive integer, not {value!r}"
         elif key == "down-after-milliseconds":
             for text in redis_cluster_checks.too_short(integer(value, 0)):
                 yield False, with_context(f"{origin}: {key}", text)
@@ -257,8 +260,8 @@ def _endpoints(deployments):
         if len(hosts) > 1:
             yield (
                 True,
-                f"[REDIS_ENDPOINT_DUPLICATE] redis_address: {' and '.join(hosts)} are both at {where}; "
-                "give each its own",
+                f"[REDIS_ENDPOINT_DUPLICATE] redis_address: {' and '.join(hosts)} have the same endpoint, {where}. "
+                "Give each a different address or port",
                 hosts,
             )
 

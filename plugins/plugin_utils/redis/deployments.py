@@ -1,4 +1,4 @@
-"""The deployments of an inventory: what instances and Sentinels make them up, and what is wrong with the whole."""
+"""Group instances and Sentinels into deployments, and validate the targets of operations."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_context
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import connectable, name_key
@@ -14,17 +14,17 @@ LOOPBACK = ("127.0.0.1", "::1")
 
 
 def deployments(instances, sentinel_hosts, options):
-    """Return {name: {name, monitor, mode, tls, quorum, initial, initial_primary, nodes, sentinels}}.
+    """Return {name: {name, monitor, mode, tls, clients, quorum, initial, initial_primary, nodes, sentinels}}.
 
-    `tls` is the level of redis/tls.py that a run brings it to, `clients` whether they are asked for certificates, in
-    the words of tls-auth-clients. A cluster has what redis/clusters.py adds.
+    `tls` is the level (see redis/tls.py) that this run applies, and `clients` is the value of tls-auth-clients.
+    `initial` is the endpoint of the host `initial_primary`. redis/clusters.py adds keys for a cluster.
 
-    `sentinel_hosts` are the hosts of the group redis_sentinel. A deployment that none of them monitors has its
-    Sentinels on its own machines, one on each.
+    `sentinel_hosts` are the hosts of the group redis_sentinel. A deployment that none of them monitors gets one
+    Sentinel on each of its own machines.
     """
     declared, members_of = {}, by_deployment(instances)
-    watching = _watching(instances, sentinel_hosts, members_of, options)
-    levels = redis_tls.levels(members_of, watching)
+    sentinels_of = _watching(instances, sentinel_hosts, members_of, options)
+    levels = redis_tls.levels(members_of, sentinels_of)
     for name, members in members_of.items():
         first, level = members[0], levels[name]
         primary = first.values.get("redis_initial_primary") or first.name
@@ -45,7 +45,7 @@ def deployments(instances, sentinel_hosts, options):
             "quorum": 0,
             **redis_clusters.declared(members, nodes, options),
         }
-    for name, hosts in watching.items():
+    for name, hosts in sentinels_of.items():
         declared[name]["sentinels"] = [
             _reached(
                 each,
@@ -59,17 +59,17 @@ def deployments(instances, sentinel_hosts, options):
         declared[name]["quorum"] = quorum or len(hosts) // 2 + 1
     for name, members in members_of.items():
         if levels[name] != redis_tls.OFF:
-            declared[name]["tls_endpoints"] = _tls_endpoints(members, watching.get(name, []), options)
+            declared[name]["tls_endpoints"] = _tls_endpoints(members, sentinels_of.get(name, []), options)
             declared[name]["tls_settings"] = redis_ciphers.shared(members[0])
     return declared
 
 
 def _tls_endpoints(members, sentinel_hosts, options):
-    """Return every place at which a deployment speaks TLS; behind one on the loopback stands whose that is."""
-    doors = [(each, each.tls_port(options), each.bind()) for each in members]
-    doors += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
+    """Return the TLS endpoints of a deployment. A loopback endpoint is followed by the address of its host."""
+    listeners = [(each, each.tls_port(options), each.bind()) for each in members]
+    listeners += [(each, each.sentinel_tls_port(options), each.sentinel_bind()) for each in sentinel_hosts]
     found = set()
-    for each, port, addresses in doors:
+    for each, port, addresses in listeners:
         for address in {*map(connectable, [each.address(), *addresses]), *LOOPBACK}:
             own = [str(each.address())] if address in LOOPBACK else []
             found.add(" ".join([endpoint_key(address, port), *own]))
@@ -117,7 +117,7 @@ def list_members(instances, declared):
 
 
 def linked(declared):
-    """Return those whose instances have to reach one another."""
+    """Return the deployments whose instances connect to each other: all except standalone ones."""
     return {name: each for name, each in declared.items() if modes.of_deployment(each).linked}
 
 
@@ -132,29 +132,29 @@ def sentinels(declared):
 
 
 def split_removed(instances, sentinel_hosts, names, options):
-    """Return what stays, {instances, watchers, deployments}, and what leaves, {instances, sentinels}, without `names`.
+    """Return (remaining, leaving) after the removal of `names`, which are inventory hosts or deployments.
 
-    These are inventory hosts or deployments. A host that another one replaces stays no more, either, and is nobody's
-    to stop. A Sentinel leaves its machine where nobody needs it there.
+    `remaining` is {instances, sentinel_hosts, deployments}, and `leaving` is {instances, sentinels}. A replaced host
+    (redis_replace) is in neither, because it is not stopped. A Sentinel leaves if its machine no longer needs one.
     """
     before = deployments(instances, sentinel_hosts, options)
-    whole = [before[name] for name in names if name in before]
-    named = {*names, *(node["host"] for each in whole for node in each["nodes"])}
+    removed_deployments = [before[name] for name in names if name in before]
+    named = {*names, *(node["host"] for each in removed_deployments for node in each["nodes"])}
     gone = named | redis_clusters.replaced(instances)
     staying: dict = {
         "instances": [each for each in instances if each.name not in gone],
-        "sentinel_hosts": [each for each in sentinel_hosts if each.name not in gone or whole],
+        "sentinel_hosts": [each for each in sentinel_hosts if each.name not in gone or removed_deployments],
     }
     staying["deployments"] = deployments(staying["instances"], staying["sentinel_hosts"], options)
     for deployment in staying["deployments"].values():
         if modes.of_deployment(deployment).has_slots:
             leaving = [node for node in before[deployment["name"]]["nodes"] if node["host"] in gone]
-            # a new host may have the address of the one that it replaces
-            there = {node["endpoint"] for node in deployment["nodes"]}
-            deployment["leaving"] = [node for node in leaving if node["endpoint"] not in there]
+            # A new host may reuse the address of the host that it replaces.
+            endpoints = {node["endpoint"] for node in deployment["nodes"]}
+            deployment["leaving"] = [node for node in leaving if node["endpoint"] not in endpoints]
             deployment["gone"] = [node["host"] for node in leaving]
         if deployment["initial_primary"] in gone:
-            # its first day is over
+            # The deployment already exists, so any remaining host will do.
             first = deployment["nodes"][0]
             deployment.update(initial_primary=first["host"], initial=first["endpoint"])
     machines = {each.name: each.machine for each in [*instances, *sentinel_hosts]}
@@ -171,26 +171,26 @@ def split_removed(instances, sentinel_hosts, names, options):
 
 
 def validate_target(variable, value, declared, hosts=False, modes=None):
-    """Yield what is wrong with the name that a verb was given: of a deployment or, with `hosts`, of a host of one."""
+    """Yield an error unless `value` names a deployment in one of `modes` or, with `hosts`, one of its hosts."""
     known = [name for name, deployment in declared.items() if modes is None or deployment["mode"] in modes]
     known += [node["host"] for name in known for node in declared[name]["nodes"]] if hosts else []
     if value not in known:
-        what = "a deployment or a host of one" if hosts else "a deployment"
-        problem = f"[REDIS_TARGET_UNKNOWN] there is none called {value}" if value else "[VAR_MISSING] is missing"
+        expected = "a deployment or one of its hosts" if hosts else "a deployment"
+        problem = f"[REDIS_TARGET_UNKNOWN] {value} is not a valid target" if value else "[VAR_MISSING] is required"
         example = f"-e {variable}={next(iter(known), 'cache')}"
-        yield with_context(variable, f"{problem}; write {what}, such as {example} ({', '.join(known)})")
+        yield with_context(variable, f"{problem}. Specify {expected}, such as {example} (choices: {', '.join(known)})")
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
         yield (
-            f"[REDIS_TARGET_AMBIGUOUS] {variable}: {value} is a deployment and one of its hosts; "
-            "give that host another name in the inventory"
+            f"[REDIS_TARGET_AMBIGUOUS] {variable}: {value} is both a deployment and one of its hosts. "
+            "Rename the host in the inventory"
         )
 
 
 def rotated_in_part(value, declared, applications, playing):
-    """Yield what is wrong where a run has some of those who share a password, and not all.
+    """Yield an error if a password rotation includes only some of the hosts that share a password.
 
-    `applications` are {host: the deployment it uses, or none where there is one alone}. Who shares a Sentinel shares
-    its password, and the Sentinel has that of each deployment.
+    `applications` is {host: its deployment, or None if there is only one}. Deployments that share a Sentinel must be
+    rotated together: they share its password, and it stores theirs.
     """
     serves = {host: [name or next(iter(declared), None)] for host, name in applications.items()}
     for name, deployment in declared.items():
@@ -200,9 +200,8 @@ def rotated_in_part(value, declared, applications, playing):
     missing = [host for host in due(hosts) if host not in playing]
     if missing:
         yield (
-            f"[REDIS_ROTATION_PARTIAL] redis_rotate: --limit leaves out {', '.join(missing)}, "
-            "and passwords change for all who share "
-            "them; leave it out, or add these"
+            f"[REDIS_ROTATION_PARTIAL] redis_rotate: --limit excludes {', '.join(missing)}, "
+            "but a password must change on all hosts that share it. Remove --limit, or include these hosts"
         )
 
 
@@ -232,8 +231,11 @@ def _port(instance, announced, port, options):
 
 
 def _reached(instance, level, plain, with_tls):
-    """Return where the others reach a server, and as `other` its other door, which may be what they still know."""
-    # a Sentinel takes two spellings of a name for two replicas
+    """Return a server's {host, address, port, endpoint} as its peers see it.
+
+    With TLS, `other` is the endpoint of its other port, which peers may still use during a TLS transition.
+    """
+    # Normalize the name: Sentinel would treat two variants of it as two replicas.
     address, ports = name_key(instance.address()), [integer(plain, 0), integer(with_tls, 0)]
     port, other = reversed(ports) if redis_tls.links(level) else ports
     found = {"host": instance.name, "address": address, "port": port, "endpoint": endpoint_key(address, port)}

@@ -1,8 +1,8 @@
-"""The check of redis.conf against the schema in data/directives.yml, and the text that it becomes.
+"""Validate Redis settings against the schema in data/directives.yml, and format them as redis.conf.
 
-Pure functions: a configuration is a mapping of directives as the inventory has it, the schema is `__redis_directives`.
-A version is Redis's own ('7.0.15', '8.0', a package's '5:7.0.15-1'), `valkey 8.0.1` for Valkey, or None when it is not
-known: then what any covered version takes is fine.
+`config` is {directive: value}, as in the inventory, and `schema` is the result of schema.load(). `version` is a Redis
+version ("7.0.15", "8.0", or a package's "5:7.0.15-1"), "valkey 8.0.1", or None if it is unknown. With None, a setting
+is valid if any covered version accepts it.
 """
 
 import re
@@ -34,26 +34,26 @@ COVERED = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
 
 
 class Problem(NamedTuple):
-    """One thing wrong with a configuration: the directive, its value (hidden if secret) and a sentence about it."""
+    """An invalid setting: the directive, its value (masked if secret) and the error message."""
 
     key: str
     value: object
     message: str
 
 
-# The series in the text of a version.
+# Matches the major and minor number in a version string.
 SHAPE = re.compile(r"(?:^|[: -])v?(\d+)\.(\d+)")
 
 
 class Version(NamedTuple):
-    """What decides between versions: Valkey or Redis, and the series."""
+    """The parts of a version that affect validation: Valkey or Redis, and the release series."""
 
     valkey: bool
     series: tuple[int, int]
 
     @classmethod
     def of(cls, text: str) -> "Version":
-        """Version of its text; ValueError if that is none. Valkey 8 behaves as Redis 7.2, from which it stems."""
+        """Parse a version string, or raise ValueError. Valkey 8 counts as Redis 7.2, from which it was forked."""
         found = SHAPE.search(text)
         if not found:
             raise ValueError(f"[REDIS_VERSION_INVALID] {text!r} is not a version such as 7.0.15")
@@ -62,7 +62,7 @@ class Version(NamedTuple):
 
     @classmethod
     def reads(cls, text: str) -> bool:
-        """Whether the text is a version; a pin such as '5:*' says nothing."""
+        """Whether a string contains a version. A pin such as "5:*" does not."""
         return bool(SHAPE.search(text))
 
     def __str__(self) -> str:
@@ -75,7 +75,7 @@ def _series(text: str) -> tuple[int, int]:
 
 
 def _at(value: object, version: Version) -> object:
-    """A value of the schema as it is for this version."""
+    """Resolve a schema value that may depend on the version."""
     if not isinstance(value, dict):
         return value
     if version.valkey and "valkey" in value:
@@ -89,12 +89,12 @@ def _newest(version: str | None) -> Version:
 
 
 def canonical(name: str, schema: dict) -> str:
-    """The schema's own name of a directive that may be an alias."""
+    """Return the canonical name of a directive, which may be an alias."""
     return schema.get(name, {}).get("alias", name)
 
 
 def entry(name: str, schema: dict, version: str | None) -> dict:
-    """The schema's line of a directive for one version, an alias followed. KeyError if the name is unknown."""
+    """Return a directive's schema entry for one version, following an alias. Raises KeyError if it is unknown."""
     line, target = schema[name], schema[canonical(name, schema)]
     own = {key: line[key] for key in ("since", "until", "valkey") if key in line}
     facts = {key: value for key, value in target.items() if line is target or key not in ("since", "until", "valkey")}
@@ -104,7 +104,7 @@ def entry(name: str, schema: dict, version: str | None) -> dict:
 
 
 def _live(line: dict) -> object:
-    """Whether a directive is live; where it became so with a series, by series."""
+    """Return the entry's `live` value: a boolean, or {series: boolean} if it depends on the version."""
     live = line["live"]
     return {"6.0": False, live: True} if isinstance(live, str) else live
 
@@ -120,23 +120,23 @@ def is_secret(name: str, schema: dict) -> bool:
 
 
 def default(name: str, schema: dict, version: str | None) -> str | None:
-    """The server's own default as CONFIG GET says it; None for what has none."""
+    """Return the server's default as CONFIG GET reports it, or None if there is none."""
     return entry(name, schema, version).get("default")
 
 
 def is_known(name: str, schema: dict, version: str | None) -> bool:
-    """Whether the directive is one of this version."""
+    """Whether this version supports the directive."""
     return name in schema and _wrong_version(name, schema, _newest(version)) is None
 
 
 def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
-    """Why this version does not know the name."""
+    """Return an error if this version does not support the directive, or None."""
     line = schema[name]
     if line.get("valkey") == "only":
-        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] is a directive of Valkey, the host has Redis"
+        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] requires Valkey, but the host has Redis"
     if version.valkey and line.get("valkey"):
         return None
-    has = "the host has " + str(version)
+    has = "but the host has " + str(version)
     if "since" in line and version.series < _series(line["since"]):
         old = [
             other
@@ -144,17 +144,17 @@ def _wrong_version(name: str, schema: dict, version: Version) -> str | None:
             if facts.get("alias") == name and facts.get("valkey") != "only" and "since" not in facts
         ]
         return f"[REDIS_DIRECTIVE_TOO_NEW] needs Redis {line['since']} or later, {has}" + (
-            f"; there it is {old[0]}" if old else ""
+            f". Use {old[0]} in that version" if old else ""
         )
     if "until" in line and version.series > _series(line["until"]):
-        return f"[REDIS_DIRECTIVE_REMOVED] works up to Redis {line['until']} only, {has}"
+        return f"[REDIS_DIRECTIVE_REMOVED] is supported only up to Redis {line['until']}, {has}"
     return None
 
 
 def _unknown(name: str, config: dict, schema: dict) -> str | None:
-    """Why a name that the schema does not have is wrong."""
+    """Return the error for a directive that is not in the schema, or None if it may belong to a module."""
     if name == "sentinel":
-        return "[REDIS_DIRECTIVE_SENTINEL_ONLY] belongs into Sentinel's own file"
+        return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
     if "." in name and config.get("loadmodule") and re.fullmatch(r"[A-Za-z0-9_.-]+", name):
         return None
     return "[REDIS_DIRECTIVE_UNKNOWN] is not a Redis directive" + did_you_mean(
@@ -163,7 +163,7 @@ def _unknown(name: str, config: dict, schema: dict) -> str | None:
 
 
 def _wrong_one(name: str, value: object, spec: dict) -> str | None:
-    """What is wrong with one directive's value by itself."""
+    """Return the error in one directive's value, ignoring other directives, or None."""
     items = value if isinstance(value, (list, tuple)) else [value]
     try:
         lines = rows(value, spec)
@@ -174,10 +174,10 @@ def _wrong_one(name: str, value: object, spec: dict) -> str | None:
 
 
 def _problems(config: dict, schema: dict, text: str, vendor: bool, together: bool) -> list[Problem]:
-    """All problems for one version."""
+    """Return all problems for the version string `text`."""
     version = Version.of(text)
     found: list[tuple[str, str]] = []
-    fine: dict[str, list[list[str]]] = {}
+    valid: dict[str, list[list[str]]] = {}
     for name, value in config.items():
         if not isinstance(name, str) or name not in schema:
             message = _unknown(str(name), config, schema)
@@ -189,11 +189,11 @@ def _problems(config: dict, schema: dict, text: str, vendor: bool, together: boo
         message = _wrong_version(name, schema, version) or _wrong_one(name, value, spec)
         if not message and spec.get("package") == "vendor" and not vendor and as_text(value).lower() == "yes":
             message = (
-                "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not possible with the distribution's package, "
-                "which is built without Redis's own jemalloc"
+                "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not supported by the distribution's package, "
+                "which is built without Redis's bundled jemalloc"
             )
         same = canonical(name, schema)
-        if not message and same in fine:
+        if not message and same in valid:
             message = (
                 "[REDIS_DIRECTIVE_DUPLICATE] is the same directive as "
                 f"{next(other for other in config if canonical(other, schema) == same)}"
@@ -201,20 +201,20 @@ def _problems(config: dict, schema: dict, text: str, vendor: bool, together: boo
         if message:
             found.append((name, message))
         else:
-            fine[same] = rows(value, spec)
-    if "rename-command" in fine:
-        message = wrong_renames(fine["rename-command"], version.series)
+            valid[same] = rows(value, spec)
+    if "rename-command" in valid:
+        message = wrong_renames(valid["rename-command"], version.series)
         found += [("rename-command", message)] if message else []
-    if "user" in fine:
-        pubsub = fine.get("acl-pubsub-default") or [[str(entry("acl-pubsub-default", schema, text).get("default"))]]
+    if "user" in valid:
+        pubsub = valid.get("acl-pubsub-default") or [[str(entry("acl-pubsub-default", schema, text).get("default"))]]
         message = wrong_users(
-            fine["user"],
+            valid["user"],
             version.series,
             str(pubsub[-1][0]).lower() == "allchannels",
             bool(config.get("loadmodule") or config.get("include")),
         )
         found += [("user", message)] if message else []
-    found += wrong_together(fine, version.series) if together else []
+    found += wrong_together(valid, version.series) if together else []
     return [
         Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), message)
         for name, message in found
@@ -224,10 +224,10 @@ def _problems(config: dict, schema: dict, text: str, vendor: bool, together: boo
 def problems(
     config: dict, schema: dict, version: str | None, vendor: bool = False, together: bool = True
 ) -> list[Problem]:
-    """Everything that the server would refuse, and what it would silently read otherwise than it is written.
+    """Return the settings that the server would reject or silently misinterpret.
 
-    `vendor` says that the package is Redis's own (packages.redis.io), which can do more than the distribution's.
-    `together=False` leaves out the rules between directives, for a configuration that is only a part.
+    `vendor` is true for packages from packages.redis.io, which support more than the distribution's. `together=False`
+    skips the rules between directives, for a partial configuration.
     """
     if version is not None and Version.reads(version):
         return _problems(config, schema, version, vendor, together)
@@ -237,16 +237,17 @@ def problems(
 
 
 def to_lines(config: dict, schema: dict) -> list[str]:
-    """The configuration as lines of redis.conf: included files first, so that what stands here wins; then by name.
+    """Return the lines of redis.conf: includes first, so that the other settings override them, then sorted by name.
 
-    Only save points stand before them: after an included file, Redis 7.0 takes the last line of save alone (config.c,
-    setConfigSaveOption asks whether a file is being read, and the end of the included one says no).
+    Only save points precede the includes. After an include, Redis 7.0 keeps only the last save line:
+    setConfigSaveOption in config.c checks whether a file is being read, and the end of the included file clears that
+    flag.
     """
     out = []
     for name in sorted(config, key=lambda key: (key != "save" or not config.get("include"), key != "include", key)):
         if config[name] is None:
             continue
-        # A module's directive is not in the schema; its value is split into arguments as it stands.
+        # A module's directive is not in the schema, so its value is split into arguments without validation.
         spec = entry(name, schema, None) if name in schema else {"type": "module", "many": True}
         out += [" ".join([name, *map(quote, line)]) for line in rows(config[name], spec)]
     return out

@@ -1,7 +1,8 @@
-"""Which hosts a run goes on with, after all machines have told what differs. Pure.
+"""Select the hosts that the Redis role continues with after all hosts have been observed.
 
-A deployment goes on as a whole: a restart is gated by all of it. So does a machine, where one instance acts for the
-packages of all. A host that has told nothing goes on; what it lacks is told there.
+All hosts of a deployment continue together, because a restart depends on the health of each. So do the hosts of a
+machine, because one of them installs the packages for all. A host without an observation continues too, and its error
+is reported later.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
@@ -11,27 +12,37 @@ SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 
 
 def due(instances, deployments, observed, clusters=()):
-    """Return {instances, sentinels, reached, clusters}: names of hosts, and of the last of deployments.
+    """Return {instances, sentinels, reached, clusters}.
 
-    `observed` are {host: result of the module observe}, of the hosts of this run. `deployments` are {name: {nodes,
-    sentinels}} as redis_check returns them, `clusters` those whose nodes together are not what is declared.
+    `instances` and `sentinels` list the hosts that need changes, and `reached` those that responded. `observed` is
+    {host: result of the observe module} for this run. `deployments` is as redis_check returns it. `clusters` names the
+    clusters whose topology differs from the inventory, and is returned unchanged.
     """
     differ = {each.name for each in instances if _is_due(observed.get(each.name), "instance")}
     differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
     differ = _together(instances, differ)
     changing = {each.values.get("redis_deployment") for each in instances if each.name in differ}
-    watching = {name: {each["host"] for each in one["sentinels"]} & set(observed) for name, one in deployments.items()}
-    of_sentinels = {each for hosts in watching.values() for each in hosts if _is_due(observed[each], "sentinel")}
-    of_sentinels |= {each for name in changing & set(watching) for each in watching[name]}
+    sentinels_of = {
+        name: {each["host"] for each in one["sentinels"]} & set(observed) for name, one in deployments.items()
+    }
+    changing_sentinels = {
+        each for hosts in sentinels_of.values() for each in hosts if _is_due(observed[each], "sentinel")
+    }
+    changing_sentinels |= {each for name in changing & set(sentinels_of) for each in sentinels_of[name]}
     reached = [name for name, found in observed.items() if "facts" in (found or {})]
-    return {"instances": sorted(differ), "sentinels": sorted(of_sentinels), "reached": reached, "clusters": [*clusters]}
+    return {
+        "instances": sorted(differ),
+        "sentinels": sorted(changing_sentinels),
+        "reached": reached,
+        "clusters": [*clusters],
+    }
 
 
 def select_verifiers(deployments, observed, changing, applies):
     """Return {host: timeout in seconds} for the hosts that check availability at the end of the run.
 
-    `changing` is the result of due(). If the run applies no changes (check mode, tags), a deployment is checked only
-    if it is unavailable and no pending change could repair it.
+    `changing` is the result of select_hosts_to_change(). If the run applies no changes (check mode, tags), a deployment
+    is checked only if it is unavailable and no pending change could repair it.
     """
     verifiers = {}
     for name, deployment in deployments.items():
@@ -62,7 +73,7 @@ def _is_due(found, part):
 
 
 def _together(instances, differ):
-    """Return these hosts with all that share a deployment or a machine with one of them, and so on."""
+    """Return the hosts in `differ`, and all hosts that transitively share a deployment or a machine with them."""
     found = set(differ)
     while True:
         machines = {each.machine for each in instances if each.name in found}

@@ -1,4 +1,4 @@
-"""One inventory host of the group `redis` or `redis_sentinel`: what the inventory says of it, and where."""
+"""The variables of one host in the group `redis` or `redis_sentinel`, with their origins."""
 
 import typing
 
@@ -8,9 +8,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.text import size_in_bytes
 
-# The bus of a node of a cluster is so far above its port, where nothing else is written.
+# The default offset of the cluster bus port from redis_port.
 BUS = 10000
-# So far above the plain port is the one with TLS, where nothing else is written.
+# The default offset of the TLS port from the plain port.
 TLS = 1000
 LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
 SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.conf"
@@ -26,9 +26,9 @@ def unit_name(instance):
 
 
 def read(inventory, name, facts=None, observed=None):
-    """Return the Instance of an inventory host; `inventory` is a common.hostvars.Inventory.
+    """Return the Instance of an inventory host. `inventory` is a common.hostvars.Inventory.
 
-    `observed` is what its machine has reported of the instance and its Sentinel, as the module observe does.
+    `observed` is the host's result of the observe module.
     """
     instance, sentinel = ((observed or {}).get(part) or {} for part in ("instance", "sentinel"))
     families = inventory.read(name, "cache", ("cache_families",), ())["values"]
@@ -56,15 +56,21 @@ def read(inventory, name, facts=None, observed=None):
 
 
 class Instance(typing.NamedTuple):
-    """One inventory host. `facts` is None until its machine was asked; `broken` cannot be evaluated.
+    """One inventory host. `values`, `origins` and `broken` are as in hostvars.Inventory.read().
 
-    `cached` is whether it has the key families of a cache, `guarded` whether the role firewall closes its ports to all
-    but their peers, `authority` the folder of its CA on the controller.
+    From the inventory:
+    * cached: whether cache key families are enabled
+    * guarded: whether the firewall role restricts its ports
+    * authority: the CA directory on the controller
 
-    What its machine has reported: `tls_found` is how far TLS is introduced, as redis/tls.py takes it, and `plain` are
-    the addresses of clients without it. `follows` is false for a replica without a link. `sentinel` is {tls, watches:
-    names} of the Sentinel there, empty where nobody knows it. `shows` says that its programs have a certificate for
-    servers that ask for it, `demands` that it does.
+    Observed on the host:
+    * facts: None until the host has been inspected
+    * observed_tls: the current TLS level (see redis/tls.py)
+    * plain: the addresses of the clients that are connected without TLS
+    * follows: false for a replica whose replication link is down
+    * sentinel: {tls, watches} of the local Sentinel, or {} if unknown. `watches` lists the monitored deployments
+    * shows: whether local services have a client certificate
+    * demands: whether the server requires client certificates
     """
 
     name: str
@@ -92,7 +98,7 @@ class Instance(typing.NamedTuple):
         return options[variable].get("default") if value is None else value
 
     def address(self):
-        """Return where other hosts reach the instance."""
+        """Return the address that other hosts connect to."""
         return self.values.get("redis_address") or self.machine[0]
 
     def bind(self):
@@ -108,11 +114,11 @@ class Instance(typing.NamedTuple):
         return [str(address) for address in bind] if isinstance(bind, list) else ["127.0.0.1", str(self.address())]
 
     def data_dir(self):
-        """Return the folder of its data: as it is said, else the role's default."""
+        """Return redis_data_dir, or its default."""
         return self.values.get("redis_data_dir") or "/".join(["/var/lib/redis", *self._names()])
 
     def log_file(self):
-        """Return the file of its log, '' for the journal."""
+        """Return the path of the log file, or "" for the journal."""
         default = "-".join(["/var/log/redis/redis-server", *self._names()]) + ".log"
         return self.values.get("redis_log_file", default)
 
@@ -120,14 +126,14 @@ class Instance(typing.NamedTuple):
         return [str(self.values["redis_instance"])] if self.values.get("redis_instance") else []
 
     def mode(self):
-        """Return the name of its mode as it is said, else the role's default."""
+        """Return redis_mode, or its default."""
         return self.values.get("redis_mode", modes.STANDALONE.name)
 
     def linked(self):
         return modes.of(self.mode()).linked
 
     def tls(self):
-        """Return how far TLS is to be introduced; YAML reads a bare `off` as false."""
+        """Return redis_tls as a string. YAML reads an unquoted `off` as false."""
         return str(self.values.get("redis_tls") or "off")
 
     def locate_authority(self):
@@ -135,19 +141,19 @@ class Instance(typing.NamedTuple):
         return self.authority, self.values.get("redis_ca_certificate") or ""
 
     def shown_by_clients(self):
-        """Return what clients show that come by TLS: a `password`, `both` that and a certificate, or either."""
+        """Return how TLS clients authenticate: the value of redis_tls_clients."""
         return str(self.values.get("redis_tls_clients") or "password")
 
     def knows_certificates(self):
-        """Whether a certificate is a login: that of the user whose name it has."""
+        """Whether a client certificate authenticates the ACL user in its common name."""
         return self.shown_by_clients() == "certificate" and self.tls() != "off"
 
     def tls_port(self, options):
-        """Return the port that speaks TLS, where it is introduced."""
+        """Return the TLS port, which applies only if TLS is enabled."""
         return integer(self.values.get("redis_tls_port"), integer(self.get("redis_port", options), 0) + TLS)
 
     def own_port(self, options):
-        """Return the port at which the programs of its machine reach it."""
+        """Return the port that local services connect to."""
         return self.tls_port(options) if self.tls() == "required" else integer(self.get("redis_port", options), 6379)
 
     def sentinel_tls_port(self, options):
@@ -156,7 +162,7 @@ class Instance(typing.NamedTuple):
         )
 
     def bus_port(self, options):
-        """Return the port of its bus, 0 where it is no node of a cluster."""
+        """Return the cluster bus port, or 0 outside cluster mode."""
         if not modes.of(self.mode()).has_slots:
             return 0
         return integer(self.directives().get("cluster-port"), 0) or integer(self.get("redis_port", options), 0) + BUS
@@ -172,11 +178,11 @@ class Instance(typing.NamedTuple):
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))
 
     def layers(self):
-        """Return the settings of each layer that is a mapping, by its name."""
+        """Return {variable: settings} for each variable in LAYERS that is set."""
         return {name: self.values[name] for name in LAYERS if isinstance(self.values.get(name), dict)}
 
     def where(self, name):
-        """Return a variable or a directive with the place where it was written, and whether it was."""
+        """Return (label with file and line, whether it is set) for a variable or a directive."""
         if name in self.values:
             return label_of(self, name), True
         for layer in reversed(LAYERS):

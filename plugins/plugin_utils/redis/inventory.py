@@ -1,4 +1,4 @@
-"""What is wrong with the inventory of Redis instances: each for itself, and all of them on their machines."""
+"""Validate the Redis inventory: each instance, each machine and each deployment."""
 
 import itertools
 
@@ -24,10 +24,10 @@ __all__ = ["Instance", "check", "machines"]
 
 
 def check(instances, options, schema, sentinel_hosts=(), deployments=None):
-    """Return (errors, warnings), each a list of sentences; the same sentence of several hosts stands once.
+    """Return (errors, warnings). A message that applies to several hosts appears once, and lists them.
 
-    `sentinel_hosts` are the hosts of the group redis_sentinel; of those that are no instance, only the variables count.
-    `deployments` are what they make up, unless that is what the inventory says.
+    `sentinel_hosts` are the hosts of the group redis_sentinel. `deployments` defaults to those that the instances and
+    Sentinels form.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -51,25 +51,32 @@ def check(instances, options, schema, sentinel_hosts=(), deployments=None):
         ]:
             errors.setdefault(text, []).append(instance.name)
     declared = deployments or redis_deployments.deployments(instances, sentinel_hosts, options)
-    alone = list(sentinels_alone(instances, sentinel_hosts, declared))
-    for sentinel_host in alone:
+    sentinel_only = list(sentinels_alone(instances, sentinel_hosts, declared))
+    for sentinel_host in sentinel_only:
         for text in redis_certificates.problems(sentinel_host):
             errors.setdefault(text, []).append(sentinel_host.name)
     for text, names in _duplicates(instances, sentinel_hosts, redis_deployments.sentinels(declared), options):
         errors.setdefault(text, []).extend(names)
-    for refuse, text, names in _memory(instances, options):
-        (errors if refuse else warnings).setdefault(text, []).extend(names)
-    of_deployments = redis_deployment_checks.check(instances, sentinel_hosts, declared, options)
+    for is_error, text, names in _memory(instances, options):
+        (errors if is_error else warnings).setdefault(text, []).extend(names)
+    deployment_problems = redis_deployment_checks.check(instances, sentinel_hosts, declared, options)
     buses = redis_advisories.open_buses(declared)
-    holes = [found for host in [*instances, *alone] for found in redis_advisories.problems(host, buses)]
-    ending = redis_certificates.risks([*instances, *alone])
-    for refuse, text, names in [*of_deployments, *holes, *ending, *redis_backup.check(instances)]:
-        (errors if refuse else warnings).setdefault(text, []).extend(names)
+    vulnerabilities = [
+        found for host in [*instances, *sentinel_only] for found in redis_advisories.problems(host, buses)
+    ]
+    certificate_warnings = redis_certificates.risks([*instances, *sentinel_only])
+    for is_error, text, names in [
+        *deployment_problems,
+        *vulnerabilities,
+        *certificate_warnings,
+        *redis_backup.check(instances),
+    ]:
+        (errors if is_error else warnings).setdefault(text, []).extend(names)
     return _with_hosts(errors, instances), _with_hosts(warnings, instances)
 
 
 def sentinels_alone(instances, sentinel_hosts, declared):
-    """Yield the hosts with a Sentinel and no instance, with TLS and CA of the first deployment there that has it."""
+    """Yield the Sentinel-only hosts, with the TLS settings and CA of their first deployment that uses TLS."""
     by_name = {instance.name: instance for instance in instances}
     with_tls: dict = {}
     for each in declared.values():
@@ -79,7 +86,7 @@ def sentinels_alone(instances, sentinel_hosts, declared):
         if host.name not in by_name:
             values, authority = {**host.values, "redis_tls": redis_tls.OFF}, ""
             if first := with_tls.get(host.name):
-                # it shows its certificate to servers that ask for one
+                # The Sentinel presents its certificate to servers that require mTLS.
                 values.update(
                     redis_tls=first.tls(), redis_mode=first.mode(), redis_tls_clients=first.shown_by_clients()
                 )
@@ -91,10 +98,11 @@ def sentinels_alone(instances, sentinel_hosts, declared):
 
 
 def machines(instances, playing):
-    """Return {host: {is_owner, is_first, unnamed, tcp_backlog}}: who acts for its machine, and what all need together.
+    """Return {host: {is_owner, is_first, unnamed, tcp_backlog}}. `playing` contains the hosts of this run.
 
-    `playing` are the hosts of this run: one of them acts, but all instances of the machine are counted. `is_first` are
-    those that act for their deployment there.
+    One host of the run acts for its machine (`is_owner`), and one for its deployment on that machine (`is_first`).
+    `unnamed` is true if an instance uses the package's default unit, and `tcp_backlog` is the machine's highest. These
+    two cover all instances, regardless of --limit.
     """
     declared, playing = {}, set(playing)
     for group in _by_machine(instances).values():
@@ -103,15 +111,15 @@ def machines(instances, playing):
         owner = next((instance.name for instance in group if instance.name in playing), None)
         firsts = {each.values.get("redis_deployment"): each.name for each in reversed(group) if each.name in playing}
         for instance in group:
-            acts = {"is_owner": instance.name == owner, "is_first": instance.name in firsts.values()}
-            declared[instance.name] = {**acts, "unnamed": unnamed, "tcp_backlog": backlog}
+            roles = {"is_owner": instance.name == owner, "is_first": instance.name in firsts.values()}
+            declared[instance.name] = {**roles, "unnamed": unnamed, "tcp_backlog": backlog}
     return declared
 
 
 def _with_hosts(found, instances):
-    everyone = {instance.name for instance in instances}
+    all_hosts = {instance.name for instance in instances}
     return [
-        text if len(everyone) > 1 and everyone <= set(names) else f"{text} [{', '.join(dict.fromkeys(names))}]"
+        text if len(all_hosts) > 1 and all_hosts <= set(names) else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
     ]
 
@@ -124,23 +132,23 @@ def _by_machine(instances):
 
 
 def _duplicates(instances, sentinel_hosts, sentinels, options):
-    """Two instances of a machine must differ in name, and in every path and port that is one instance's."""
+    """Yield (error, hosts) for instances of one machine that share a name, a path or a port."""
     for (machine, _port), group in _by_machine(instances).items():
         for one, other in itertools.combinations(group, 2):
             name = one.get("redis_instance", options)
             if name == other.get("redis_instance", options):
                 text = (
-                    f"[REDIS_INSTANCE_NAME_DUPLICATE] redis_instance: '{name}' names two instances on {machine}; "
-                    "give one of them another name"
+                    f"[REDIS_INSTANCE_NAME_DUPLICATE] redis_instance: two instances on {machine} are named '{name}'. "
+                    "Rename one of them"
                 )
                 yield text, [one.name, other.name]
-    everyone = {each.name: each for each in [*sentinel_hosts, *instances]}
-    for group in _by_machine(everyone.values()).values():
+    by_name = {each.name: each for each in [*sentinel_hosts, *instances]}
+    for group in _by_machine(by_name.values()).values():
         yield from redis_sharing.shared(group, sentinels, options)
 
 
 def _memory(instances, options):
-    """Yield (refuse, sentence, names) where a machine may not have the memory that its instances may take."""
+    """Yield (is_error, message, hosts) for machines whose instances may use more memory than is available."""
     for group in _by_machine(instances).values():
         total = next((instance.facts["memory_mb"] for instance in group if instance.facts), None)
         limits = {instance.name: instance.maxmemory() >> 20 for instance in group}
@@ -150,15 +158,15 @@ def _memory(instances, options):
             if limit == 0:
                 yield (
                     False,
-                    "[REDIS_MAXMEMORY_UNLIMITED] maxmemory: 0 sets no limit, "
-                    f"the server may take all memory of {group[0].machine[0]}; write one",
+                    "[REDIS_MAXMEMORY_UNLIMITED] maxmemory: 0 means no limit, "
+                    f"so the server may use all memory of {group[0].machine[0]}. Set a limit",
                     [name],
                 )
             if limit >= total:
                 yield (
                     True,
-                    f"[REDIS_MAXMEMORY_EXCEEDS_RAM] maxmemory: {limit} MiB is more than {group[0].machine[0]} has "
-                    f"({total} MiB); write less",
+                    f"[REDIS_MAXMEMORY_EXCEEDS_RAM] maxmemory: {limit} MiB exceeds the memory of {group[0].machine[0]} "
+                    f"({total} MiB). Lower it",
                     [name],
                 )
         need = sum(
@@ -166,14 +174,13 @@ def _memory(instances, options):
             for instance in group
         )
         if need > total and max(limits.values()) < total:
-            refuse = any(instance.get("redis_memory_policy", options) == "refuse" for instance in group)
+            is_error = any(instance.get("redis_memory_policy", options) == "refuse" for instance in group)
             yield (
-                refuse,
+                is_error,
                 (
-                    f"[REDIS_MEMORY_OVERCOMMITTED] maxmemory: the instances of {group[0].machine[0]} may need {need} "
-                    "MiB with their headroom, "
-                    f"and it has {total} MiB; "
-                    "write less, or redis_memory_policy: warn"
+                    f"[REDIS_MEMORY_OVERCOMMITTED] maxmemory: the instances on {group[0].machine[0]} may need {need} "
+                    f"MiB including headroom, but the machine has {total} MiB. "
+                    "Lower it, or set redis_memory_policy: warn"
                 ),
                 list(limits),
             )

@@ -1,6 +1,6 @@
-"""What is wrong with settings whose effect shows only when a link of a deployment is made anew.
+"""Detect settings that break replication only at the next reconnection, restart or failover.
 
-A run would be content with them: the links that stand go on. At the next connection, restart or failover they break.
+Existing replication links keep working, so a run would otherwise succeed with these settings.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
@@ -9,30 +9,30 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import text as redis_text
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
 
-TAKE = "take it from users with an ACL instead"
+TAKE = "Deny it to users with an ACL instead"
 YES = ("yes", "true")
 
 
 def renamed(value, mode):
-    """Return what is wrong with lines of rename-command, or ''."""
+    """Return an error if rename-command renames a command that this mode requires, or ""."""
     senders = redis_commands.needed(mode)
     for line in redis_text.rows(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
-            return f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}; {TAKE}"
+            return f"[REDIS_RENAME_REQUIRED_COMMAND] {senders[name]} needs the command {name.upper()}. {TAKE}"
     return ""
 
 
 def problems(members, mode):
-    """Yield what is wrong with the instances of a replicated deployment, as sentences."""
+    """Yield the errors in the replication settings of a deployment's instances."""
     for each in members:
         settings = each.directives()
         for name in ("tls-replication", "tls-cluster"):
             if _is(settings, name):
                 yield (
                     f"[TLS_REPLICATION_PLAIN_PORT] {where(each, name)}: "
-                    "a replica would speak TLS to the plain port of its primary, and get no link "
-                    "any more once the present one ends; leave it out, clients may use tls-port all the same"
+                    "replicas would use TLS on the primary's plain port, and could not reconnect. "
+                    "Remove this setting; clients can still use tls-port"
                 )
         ping, limit = (
             integer(settings.get(name), usual)
@@ -40,34 +40,33 @@ def problems(members, mode):
         )
         if limit <= ping:
             yield (
-                f"[REDIS_REPL_TIMEOUT_SHORT] {where(each, 'repl-timeout')}: {limit} s, "
-                f"and the primary sends a ping every {ping} s "
-                "(repl-ping-replica-period): every link would be given up again and again; write more than that"
+                f"[REDIS_REPL_TIMEOUT_SHORT] {where(each, 'repl-timeout')}: is {limit} s, "
+                f"but the primary pings every {ping} s (repl-ping-replica-period), "
+                "so replication would time out repeatedly. Set it higher than the ping period"
             )
 
 
 def risks(members, mode):
-    """Yield what a deployment may be wanted to have, and what it costs."""
+    """Yield a warning if Sentinel would have no replica to promote."""
     if not modes.of(mode).has_sentinels or len(members) == 1:
         return
-    # Sentinel promotes no replica of priority 0, and knows none that is not announced
-    may = [
+    # Sentinel does not promote a replica with priority 0, and does not discover one that is not announced.
+    promotable = [
         each
         for each in members
         if integer(_first(each.directives(), "replica-priority", "slave-priority"), 100) != 0
         and str(each.directives().get("replica-announced", "yes")).lower() not in ("no", "false")
     ]
-    if len(may) < 2:
-        names = ", ".join(each.name for each in members if each not in may)
+    if len(promotable) < 2:
+        names = ", ".join(each.name for each in members if each not in promotable)
         yield (
-            f"[REDIS_NO_PROMOTABLE_REPLICA] replica-priority is 0 or replica-announced no for {names}: "
-            "no replica could be promoted when the primary "
-            "fails; leave it out for one more of its hosts"
+            f"[REDIS_NO_PROMOTABLE_REPLICA] replica-priority is 0 or replica-announced is no on {names}, "
+            "so no replica could be promoted if the primary fails. Remove the setting from at least one of them"
         )
 
 
 def where(instance, name):
-    """Return a directive with the layer and the place where it was written."""
+    """Return a directive's name with the variable, file and line that set it."""
     for layer in reversed(LAYERS):
         values = instance.values.get(layer)
         if isinstance(values, dict) and name in values:

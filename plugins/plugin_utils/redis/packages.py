@@ -1,10 +1,10 @@
-"""What apt is to do on a machine of Redis, by what the inventory says and what the machine has. Pure."""
+"""Compare the installed Redis packages with the inventory."""
 
 import re
 
 
 def wanted(names, installed, version):
-    """Return what apt is to install: missing packages, and those of the server whose version is not the pinned one."""
+    """Return the packages to install: missing ones, and Redis packages that differ from the pinned version."""
     pinned = re.compile(rf"\d+:{re.escape(version)}(\D|$)" if version else "")
     return [
         name
@@ -14,13 +14,14 @@ def wanted(names, installed, version):
 
 
 def wrongly_held(installed, hold):
-    """Return the packages of the server that are on hold and should not be, or the other way round."""
+    """Return the Redis packages whose apt hold state differs from `hold`."""
     return [name for name, each in installed.items() if name.startswith("redis-") and each["hold"] != hold]
 
 
 def are_due(observed, args):
-    """Whether packages, their hold, their source, its key or the pin differ; `args` is {packages, apt}, where `apt` is
-    {version, hold}.
+    """Whether the packages, their hold state, the repository, its key or the version pin need changes.
+
+    `args` is {packages, apt: {version, hold}}.
     """
     installed, apt = observed["facts"]["packages"], args["apt"]
     return bool(
@@ -31,11 +32,11 @@ def are_due(observed, args):
 
 
 def instance_is_due(observed, args):
-    """Whether a run has something to do for an instance; `args` is as for `are_due`."""
+    """Whether an instance needs changes or is unavailable. `args` is as for needs_package_changes()."""
     return observed["instance"]["differs"] or bool(observed["instance"].get("unavailable")) or are_due(observed, args)
 
 
 def sentinel_is_due(observed, args):
-    """Whether a run has something to do for a Sentinel; a machine with an instance gets its packages with that."""
-    lacks = wanted(args["packages"], observed["facts"]["packages"], args["apt"]["version"])
-    return observed["sentinel"]["differs"] or bool(lacks)
+    """Whether a Sentinel needs changes or lacks packages. `args` is as for needs_package_changes()."""
+    missing = wanted(args["packages"], observed["facts"]["packages"], args["apt"]["version"])
+    return observed["sentinel"]["differs"] or bool(missing)

@@ -1,16 +1,16 @@
-"""Rules between directives: what each one allows by itself, but the server refuses or gives up on together."""
+"""Detect directives that are valid individually, but that the server rejects in combination."""
 
 Series = tuple[int, int]
 Rows = dict[str, list[list[str]]]
 
 
 def wrong_together(config: Rows, series: Series) -> list[tuple[str, str]]:
-    """Directive and sentence for each broken rule. Only directives that are fine by themselves are here."""
+    """Return (directive, error) for each violated rule. `config` contains only individually valid directives."""
     return [*_users(config), *_cluster(config, series), *_ports(config), *_tls(config), *_threads(config, series)]
 
 
 def _last(config: Rows, name: str, default: str = "") -> str:
-    """The value that counts: the server takes the last line."""
+    """Return a directive's effective value: that of its last line."""
     rows = config.get(name)
     return rows[-1][0] if rows and rows[-1] else default
 
@@ -29,7 +29,7 @@ def _users(config: Rows) -> list[tuple[str, str]]:
         [
             (
                 "aclfile",
-                "[REDIS_DIRECTIVE_CONFLICT] does not go with user: the server takes its users from one of them only",
+                "[REDIS_DIRECTIVE_CONFLICT] cannot be combined with user: the server loads users from only one source",
             )
         ]
         if both
@@ -45,8 +45,8 @@ def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
         out.append(
             (
                 "replicaof",
-                "[REDIS_DIRECTIVE_CONFLICT] does not go with cluster-enabled; "
-                "a cluster decides itself who is a replica",
+                "[REDIS_DIRECTIVE_CONFLICT] cannot be combined with cluster-enabled: "
+                "the cluster assigns replicas itself",
             )
         )
     tls = _is(config, "tls-cluster")
@@ -56,7 +56,7 @@ def _cluster(config: Rows, series: Series) -> list[tuple[str, str]]:
             (
                 "tls-port" if tls else "port",
                 "[CLUSTER_BUS_PORT_INVALID] must be at most 55535 in a cluster, or cluster-port must be set: "
-                "the cluster's own port is 10000 higher",
+                "the cluster bus port is 10000 higher",
             )
         )
     if config.get("bind") == [[""]] and series >= (7, 0):
@@ -71,12 +71,12 @@ def _ports(config: Rows) -> list[tuple[str, str]]:
     if config.get("bind") == [[""]] and not _last(config, "unixsocket"):
         return [("bind", "[REDIS_NO_LISTENER] must not be empty without unixsocket: nothing would listen")]
     if ports["port"] and ports["port"] == ports["tls-port"]:
-        return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is the port without TLS")]
+        return [("tls-port", f"[TLS_PORT_CONFLICT] is {ports['port']}, which is also the plain port")]
     return []
 
 
 def _tls(config: Rows) -> list[tuple[str, str]]:
-    """Certificates that a server with TLS does not start without."""
+    """Return an error for each certificate directive that a TLS server needs in order to start."""
     own = _is(config, "tls-cluster") or _is(config, "tls-replication")
     reason = next(
         (name for name in ("tls-cluster", "tls-replication") if _is(config, name)),
@@ -96,7 +96,7 @@ def _tls(config: Rows) -> list[tuple[str, str]]:
 
 
 def _threads(config: Rows, series: Series) -> list[tuple[str, str]]:
-    """Since 8.0 each thread takes three of the open files that the server plans for: 128 more than its clients."""
+    """Since Redis 8.0, each I/O thread uses three file descriptors, and the server reserves maxclients + 128."""
     threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
     if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:
         return []

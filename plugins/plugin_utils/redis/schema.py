@@ -1,4 +1,4 @@
-"""The schema of the server's directives, data/directives.yml, as the controller's plugins need it."""
+"""Cached access to the schema of directives (data/directives.yml) and to the Redis role's baselines."""
 
 import functools
 import pathlib
@@ -22,7 +22,7 @@ def options():
 
 
 def baselines():
-    """Return the baseline of every instance, and {mode: what is laid over it there}, as Instance takes them."""
+    """Return {baseline, mode_baseline} for Instance: the common settings, and {mode: overrides}."""
     derived = role_files.derived("redis")
     return {"baseline": derived["__redis_baseline"], "mode_baseline": derived["__redis_mode_baseline"]}
 
@@ -34,7 +34,7 @@ def merge_monitor_settings(settings):
 
 @functools.cache
 def immutable():
-    """Return {series: directives that this series takes only at its start}."""
+    """Return {series: directives that require a restart in this series}."""
     schema = load()
     return {
         series: [name for name in schema if not redis_directives.is_live(name, schema, series)] for series in SERIES
@@ -43,16 +43,16 @@ def immutable():
 
 @functools.cache
 def since():
-    """Return {directive: first series that knows it} of the baselines; an older server does without."""
+    """Return {directive: first series that supports it} for the baselines. Older servers omit these directives."""
     found = baselines()
     names = {*found["baseline"], *(name for each in found["mode_baseline"].values() for name in each)}
     return {name: load()[name]["since"] for name in sorted(names) if "since" in load()[name]}
 
 
 def aliases():
-    """Return {other name: present name}."""
+    """Return {alias: canonical name}."""
     return {name: rule["alias"] for name, rule in load().items() if "alias" in rule}
 
 
-# Ansible imports an action before it forks the workers that run it: what is read here, none of them reads anew.
+# Fill the caches on import. Ansible imports an action before it forks, so the workers inherit them.
 immutable(), options(), since(), baselines(), role_files.options("cache")

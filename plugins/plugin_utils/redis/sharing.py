@@ -1,7 +1,7 @@
-"""What two instances of one machine must not share: each path and each port belongs to one of them. Pure.
+"""Detect paths and ports that two servers on one machine would both use.
 
-Paths are compared as the file system sees them: without `..` and doubled slashes, and through links once the machine
-was asked. A key or a certificate may be read by several, so only what a server writes or listens on is here.
+Paths are normalized, and symlinks are resolved once the host has been inspected. Only paths that a server writes are
+compared, because servers may share a key or a certificate.
 """
 
 import itertools
@@ -18,7 +18,7 @@ SENTINEL_LOG = "/var/log/redis/redis-sentinel.log"
 
 
 class Claim(typing.NamedTuple):
-    """A path or a port of an instance or a Sentinel; `where` is the variable and where it was written, if it was."""
+    """A path or port that a server uses. `where` labels its variable, and `written` is false for a default."""
 
     host: str
     where: str
@@ -28,14 +28,14 @@ class Claim(typing.NamedTuple):
 
 
 def shared(members, sentinels, options):
-    """Yield (sentence, hosts) for what two hosts of a machine share; `sentinels` are hosts that have a Sentinel."""
+    """Yield (error, hosts) for each conflict on one machine. `sentinels` contains the hosts that run a Sentinel."""
     names = {each.name: each.get("redis_instance", options) for each in members}
     instances = [each for each in members if "redis_deployment" in each.values]
     claims = [claim for each in instances for claim in [*_paths(each), *_ports(each, options)]]
-    # a machine has one Sentinel, for all deployments on it
-    speaks_tls = any(each.tls() == "required" and modes.of(each.mode()).has_sentinels for each in instances)
+    # A machine has one Sentinel for all of its deployments.
+    uses_tls = any(each.tls() == "required" and modes.of(each.mode()).has_sentinels for each in instances)
     for each in [each for each in members if each.name in sentinels][:1]:
-        claims += _of_sentinel(each, options, speaks_tls)
+        claims += _of_sentinel(each, options, uses_tls)
     reported = set()
     for one, other in itertools.combinations(claims, 2):
         own = one.host == other.host and one.where == other.where
@@ -43,7 +43,7 @@ def shared(members, sentinels, options):
             continue
         if isinstance(one.value, int) and not _overlap(one.addresses, other.addresses):
             continue
-        # one name is one set of files, which is told of the name; a folder of data, of all that lies in it
+        # Skip follow-up errors: a duplicate instance name or data directory implies duplicate files.
         within = [one.value, posixpath.dirname(one.value)] if isinstance(one.value, str) else [one.value]
         if any((one.host, other.host, value) in reported for value in within) or (
             one.host != other.host and isinstance(one.value, str) and names[one.host] == names[other.host]
@@ -52,9 +52,9 @@ def shared(members, sentinels, options):
         reported.add((one.host, other.host, one.value))
         first, second = (other, one) if one.written and not other.written else (one, other)
         what = "[REDIS_PORT_DUPLICATE] port" if isinstance(one.value, int) else "[REDIS_PATH_DUPLICATE] path"
-        taken = f"is taken by {first.where.split(' (')[0]} of {first.host} already"
+        taken = f"is already used by {first.where.split(' (')[0]} of {first.host}"
         machine = members[0].machine[0]
-        text = f"{what} {second.value} {taken}, on the same machine ({machine}); give each its own"
+        text = f"{what} {second.value} {taken} on the same machine ({machine}). Change one of them"
         yield with_context(second.where, text), list(dict.fromkeys([one.host, other.host]))
 
 
@@ -63,7 +63,7 @@ def _overlap(one, other):
 
 
 def _paths(instance):
-    """Yield the paths that an instance writes; the folder of its data first."""
+    """Yield the paths that an instance writes, starting with its data directory."""
     settings = instance.directives()
     folder = instance.data_dir()
     yield _path(instance, "redis_data_dir", folder)
@@ -81,7 +81,7 @@ def _paths(instance):
 def _path(instance, name, path):
     where, written = instance.where(name)
     paths = (instance.facts or {}).get("paths", {})
-    # a path that is empty or none belongs to nobody else
+    # An unset path gets a unique placeholder, so that it never conflicts.
     value = normal(path, paths) if isinstance(path, str) and path else f"{name} of {instance.name}"
     return Claim(instance.name, where, written, value)
 
@@ -101,12 +101,12 @@ def _ports(instance, options):
         yield Claim(instance.name, where, written, bus, addresses)
 
 
-def _of_sentinel(instance, options, speaks_tls):
+def _of_sentinel(instance, options, uses_tls):
     bind = instance.values.get("redis_sentinel_bind")
     addresses = _bound(bind if isinstance(bind, list) else ["127.0.0.1", instance.address()])
     where, written = instance.where("redis_sentinel_port")
     yield Claim(instance.name, where, written, integer(instance.get("redis_sentinel_port", options), 0), addresses)
-    if speaks_tls:
+    if uses_tls:
         where, written = instance.where("redis_sentinel_tls_port")
         yield Claim(instance.name, where, written, instance.sentinel_tls_port(options), addresses)
     yield _path(instance, "redis_sentinel_log_file", instance.values.get("redis_sentinel_log_file", SENTINEL_LOG))

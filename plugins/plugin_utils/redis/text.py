@@ -1,4 +1,4 @@
-"""How redis.conf is written: values of the inventory as arguments, arguments as text that the server reads back."""
+"""redis.conf syntax: convert inventory values to arguments, and quote arguments for the server."""
 
 import re
 
@@ -7,13 +7,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 
 UNITS = {"": 1, "b": 1, "k": 1000, "kb": 1024, "m": 1000**2, "mb": 1024**2, "g": 1000**3, "gb": 1024**3}
 PLAIN = re.compile(r"[A-Za-z0-9_.:/*@%+=,~&|<>()\[\]!?{}$^;-]+")
-# Types of several arguments on one line, and how many make one unit of those that may hold several.
+# The types with several arguments per line. ARGUMENTS_PER_GROUP has the group size for those that repeat a group.
 SEVERAL = ("flags", "addresses", "percents", "numbers", "endpoint", "user", "module", "rename", "save", "output_limits")
 UNIT = {"save": 2, "output_limits": 4}
 
 
 def size_in_bytes(size: str | int) -> int:
-    """Bytes of a size as the server counts them: 1k is 1000, 1kb is 1024. ValueError if it is no size."""
+    """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
         raise ValueError(f"[VAR_INVALID_SIZE] must be a size such as 256mb, not {size!r}")
@@ -21,7 +21,7 @@ def size_in_bytes(size: str | int) -> int:
 
 
 def quote(argument: str) -> str:
-    """The argument as the server's own splitting reads it back, quoted only where needed."""
+    """Return an argument for redis.conf, quoted and escaped only if necessary."""
     if PLAIN.fullmatch(argument):
         return argument
     out = []
@@ -30,7 +30,7 @@ def quote(argument: str) -> str:
             out.append("\\" + char)
         elif char < " " or char == "\x7f":
             out.append(f"\\x{ord(char):02x}")
-        elif "\udc80" <= char <= "\udcff":  # a byte that is no UTF-8, kept by split_arguments
+        elif "\udc80" <= char <= "\udcff":  # a non-UTF-8 byte, preserved by split_arguments
             out.append(f"\\x{ord(char) - 0xDC00:02x}")
         else:
             out.append(char)
@@ -38,7 +38,7 @@ def quote(argument: str) -> str:
 
 
 def as_text(value: object) -> str:
-    """One scalar of the inventory in the server's spelling. ValueError if it is none."""
+    """Return a scalar as a redis.conf argument. Raises ValueError for other types and for line breaks."""
     if isinstance(value, bool):
         return "yes" if value else "no"
     if isinstance(value, (str, int, float)):
@@ -46,11 +46,11 @@ def as_text(value: object) -> str:
         if re.search(r"[\n\r\0]", text):
             raise ValueError("[VAR_LINE_BREAK] must be one line, without line breaks and NUL")
         return text
-    raise ValueError(f"[VAR_NOT_SCALAR] must be a plain value, not {kind_of(value)}")
+    raise ValueError(f"[VAR_NOT_SCALAR] must be a string, number or boolean, not {kind_of(value)}")
 
 
 def _arguments(item: object) -> list[str]:
-    """One line's arguments: a string is split by the server's rules, a list is taken as it is."""
+    """Return one line's arguments. A string is split as the server does, and a list is used unchanged."""
     if isinstance(item, (list, tuple)):
         return [as_text(part) for part in item]
     text = as_text(item)
@@ -58,7 +58,7 @@ def _arguments(item: object) -> list[str]:
 
 
 def rows(value: object, spec: dict) -> list[list[str]]:
-    """The arguments of each line that a value makes. ValueError says what is wrong with its shape."""
+    """Return the arguments of each line that a value produces. Raises ValueError if its structure is invalid."""
     kind, many, listed = spec["type"], spec.get("many"), isinstance(value, (list, tuple))
     items: list = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in SEVERAL:
@@ -72,7 +72,7 @@ def rows(value: object, spec: dict) -> list[list[str]]:
     out = []
     for line in [_arguments(item) for item in items]:
         size = UNIT.get(kind)
-        # Redis 6 reads one unit a line only, so each gets its own line.
+        # Redis 6 reads only one group per line.
         out += (
             [line[index : index + size] for index in range(0, len(line), size)]
             if size and len(line) % size == 0

@@ -1,11 +1,11 @@
-"""How far TLS is introduced into a deployment: a run takes one step, and each leaves all that works at work. Pure.
+"""Enable or disable TLS without downtime, by moving a deployment one level per run.
 
-off        plain text alone
-both       TLS beside it; replicas, Sentinels and the bus of a cluster still speak plainly
-linked     they speak TLS, and the plain port is open for clients that have not moved yet
-required   no plain port
+off        plaintext only
+both       TLS and plaintext; replication, Sentinels and the cluster bus still use plaintext
+linked     replication, Sentinels and the cluster bus use TLS; the plain port stays open for clients
+required   TLS only
 
-From one of them to its neighbour the servers of a deployment go in any order: each step needs only what all had before.
+Adjacent levels are compatible, so the servers of a deployment can change in any order.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import with_prefix
@@ -18,64 +18,65 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import HIGHEST_PORT
 
 OFF, BOTH, REQUIRED = LEVELS[0], LEVELS[1], LEVELS[-1]
-# What only the toolkit may say where it introduces TLS.
+# Cistern manages these directives unless redis_tls is off.
 COMPUTED = (
     *("tls-port", "tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cert-dir", "tls-auth-clients"),
     *("tls-replication", "tls-cluster", "tls-client-cert-file", "tls-client-key-file", "tls-auth-clients-user"),
 )
 ROTATE = "redis_rotate_certificates"
-# What a run leaves.
+# The state after a run, by level.
 REACHED = {
-    OFF: "[TLS_ROLLOUT_OFF] its servers speak plain text",
-    BOTH: "[TLS_ROLLOUT_BOTH] its instances speak TLS beside plain text",
-    LINKED: "[TLS_ROLLOUT_LINKED] its links speak TLS, and clients may still come without",
-    REQUIRED: "[TLS_ROLLOUT_REQUIRED] its servers speak TLS alone",
+    OFF: "[TLS_ROLLOUT_OFF] its servers accept only plaintext",
+    BOTH: "[TLS_ROLLOUT_BOTH] its instances accept both TLS and plaintext",
+    LINKED: "[TLS_ROLLOUT_LINKED] its servers use TLS with each other but still accept plaintext clients",
+    REQUIRED: "[TLS_ROLLOUT_REQUIRED] its servers accept only TLS",
 }
 SHOWN = 5
-# The bus of a cluster has a port that does not move with TLS from this series on (cluster-port).
+# The first series with cluster-port, which keeps the cluster bus port fixed when TLS is enabled.
 BUS_SINCE = (7, 0)
-# A certificate may name the user that its owner is from this series on (tls-auth-clients-user).
+# The first series with tls-auth-clients-user, which authenticates a user by certificate.
 USERS_SINCE = (8, 6)
 
 
-def levels(members_of, watching):
-    """Return {deployment: level of this run}.
+def levels(members_of, sentinel_hosts):
+    """Return {deployment: TLS level that this run applies}.
 
-    `members_of` are {deployment: instances}, `watching` {deployment: hosts whose Sentinels watch it}. A Sentinel speaks
-    TLS to all that it watches or to none of them, so those that share one go together as long as one of them needs it.
+    `members_of` is {deployment: instances}, and `sentinel_hosts` is {deployment: hosts whose Sentinels monitor it}. A
+    Sentinel uses TLS for all of its deployments or for none, so deployments that share one move together whenever one
+    of them needs it to use TLS.
     """
     found = {}
-    for names in _together(members_of, _names(watching)):
+    for names in _together(members_of, _names(sentinel_hosts)):
         members = [each for name in names for each in members_of[name]]
         targets = {each.tls() for each in members}
-        by_themselves = REQUIRED not in targets and not any(links(each.tls_found) for each in members)
-        for group in [[name] for name in names] if by_themselves else [names]:
-            found.update(dict.fromkeys(group, _level(group, members_of, watching)))
+        are_independent = REQUIRED not in targets and not any(links(each.tls_found) for each in members)
+        for group in [[name] for name in names] if are_independent else [names]:
+            found.update(dict.fromkeys(group, _level(group, members_of, sentinel_hosts)))
     return found
 
 
-def _level(names, members_of, watching):
-    """Return the level of deployments that go together: no further as long as the last step has not all come true."""
+def _level(names, members_of, sentinel_hosts):
+    """Return the level for deployments that move together. They advance only once the previous step is complete."""
     members = [each for name in names for each in members_of[name]]
     target = max((each.tls() for each in members), key=_number)
-    # a server without links does at once what the others do in two steps
+    # A standalone server has no peers, so it skips the level "linked".
     found = [
         LINKED if (each.tls_found, target, each.linked()) == (BOTH, REQUIRED, False) else each.tls_found
         for each in members
     ]
     present = {*filter(None, found)}
-    if len(present) == 1 and not _is_whole(names, members, watching, links(*present)):
+    if len(present) == 1 and not _is_whole(names, members, sentinel_hosts, links(*present)):
         return present.pop()
     reached = step(target, found)
-    # nobody is shut out who is at work
+    # Keep the plain port open while clients are connected to it.
     return LINKED if reached == REQUIRED and any(each.plain for each in members) else reached
 
 
-def _is_whole(names, members, watching, by_tls):
-    """Whether replicas follow, and Sentinels watch these deployments and speak as they should, as far as one knows."""
-    known = [(name, each.sentinel) for name in names for each in watching.get(name, ()) if each.sentinel]
-    watched = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
-    return watched and all(each.follows for each in members)
+def _is_whole(names, members, sentinel_hosts, by_tls):
+    """Whether all observed replicas are connected, and all observed Sentinels monitor with the expected transport."""
+    known = [(name, each.sentinel) for name in names for each in sentinel_hosts.get(name, ()) if each.sentinel]
+    is_monitored = all(sentinel["tls"] == by_tls and name in sentinel["watches"] for name, sentinel in known)
+    return is_monitored and all(each.follows for each in members)
 
 
 def _number(level):
@@ -83,22 +84,22 @@ def _number(level):
 
 
 def step(target, found):
-    """Return the level that a run brings a deployment to.
+    """Return the next level on the way to `target`.
 
-    `found` is that of each server: '' where none runs yet, None where it was not observed.
+    `found` has the current level of each server: "" if it does not run yet, and None if it was not observed.
     """
     wanted, known = _number(target), [LEVELS.index(each) for each in found if each]
     if not known or {*known} == {wanted}:
         return LEVELS[wanted]
     lowest, highest = min(known), max(known)
     if None in found and (lowest, wanted > 0) != (0, True):
-        # the others have to have taken the step before, and nobody knows it
+        # An unobserved server may not have completed the previous step.
         return LEVELS[lowest]
     return LEVELS[lowest + 1 if wanted > lowest else highest - 1]
 
 
-def _names(watching):
-    return {name: {each.name for each in hosts} for name, hosts in watching.items()}
+def _names(sentinel_hosts):
+    return {name: {each.name for each in hosts} for name, hosts in sentinel_hosts.items()}
 
 
 def _identify_authority(instance, deployment):
@@ -110,53 +111,57 @@ def _identify_authority(instance, deployment):
 
 
 def _together(members_of, sentinels_of):
-    """Return lists of deployments: each with those that share a Sentinel with it."""
+    """Return lists of deployment names, grouped by shared Sentinels."""
     groups: list = []
     for name in members_of:
         hosts = set(sentinels_of.get(name, ()))
-        beside = [group for group in groups if hosts & group[1]]
-        groups = [group for group in groups if group not in beside]
-        groups.append(([each for group in beside for each in group[0]] + [name], hosts.union(*(g[1] for g in beside))))
+        overlapping = [group for group in groups if hosts & group[1]]
+        groups = [group for group in groups if group not in overlapping]
+        groups.append(
+            ([each for group in overlapping for each in group[0]] + [name], hosts.union(*(g[1] for g in overlapping)))
+        )
     return [names for names, _hosts in groups]
 
 
 def on_the_way(members_of, deployments):
-    """Yield what a run leaves for the next one, as sentences."""
+    """Yield a warning for each TLS or mTLS transition that needs another run."""
     for name, members in members_of.items():
         level, target = deployments[name]["tls"], members[0].tls()
         plain = sorted({address for each in members for address in each.plain}) if level == LINKED else []
         if level != target:
             yield (
                 with_prefix(f"deployment {name}: redis_tls is {target}; after this run", REACHED[level])
-                + ", and the next one goes on"
-                + (f" when nobody does any more ({', '.join(plain[:SHOWN])})" if plain and target == REQUIRED else "")
+                + ". Run again to continue"
+                + (f" once these clients use TLS: {', '.join(plain[:SHOWN])}" if plain and target == REQUIRED else "")
             )
         if deployments[name].get("clients") == "optional":
             yield (
-                f"[TLS_CLIENT_AUTH_PENDING] deployment {name}: clients without a certificate are still served, "
-                "and not after the next run"
+                f"[TLS_CLIENT_AUTH_PENDING] deployment {name}: clients without a certificate are still accepted. "
+                "The next run makes certificates mandatory"
             )
 
 
 def clients(members):
-    """Return whether clients are asked for a certificate: no, optional or yes.
+    """Return the value of tls-auth-clients: "no", "optional" or "yes".
 
-    Who has none is served until each machine of the deployment has one: the run after that asks everybody.
+    It is "optional" until every machine of the deployment has a client certificate. The next run sets it to "yes".
     """
     if members[0].tls() == OFF or members[0].shown_by_clients() == "password":
         return "no"
-    # before the machines have reported, what is declared is what they are compared with
-    may = all(each.tls_found == "" or each.shows for each in members) or all(each.shows is None for each in members)
-    return "yes" if may or any(each.demands for each in members) else "optional"
+    # Before the hosts are observed, assume the final state, so that they are compared with it.
+    is_ready = all(each.tls_found == "" or each.shows for each in members) or all(
+        each.shows is None for each in members
+    )
+    return "yes" if is_ready or any(each.demands for each in members) else "optional"
 
 
 def links(level):
-    """Whether replicas, Sentinels and the bus speak TLS at a level."""
+    """Whether replication, Sentinels and the cluster bus use TLS at a level."""
     return level in (LINKED, REQUIRED)
 
 
 def problems(instance, options, version=None):
-    """Yield what is wrong with the variables of one instance; `version` is None where nobody knows it."""
+    """Yield the errors in an instance's TLS variables. `version` is None if it is unknown."""
     if instance.tls() == OFF:
         return
     for layer, values in instance.layers().items():
@@ -164,83 +169,83 @@ def problems(instance, options, version=None):
             if name in values:
                 where = label_of(instance, (layer, name), f"{name} in {layer}")
                 yield (
-                    f"[REDIS_DIRECTIVE_MANAGED] {where}: is computed where redis_tls is {instance.tls()}; "
-                    "leave it out, or write redis_tls: off"
+                    f"[REDIS_DIRECTIVE_MANAGED] {where}: is managed by Cistern when redis_tls is {instance.tls()}. "
+                    "Remove it, or set redis_tls: off"
                 )
     yield from ciphers.problems(instance)
     port = instance.tls_port(options)
     if port == integer(instance.get("redis_port", options), 0):
         yield (
-            f"[TLS_PORT_CONFLICT] {instance.where('redis_tls_port')[0]}: is {port}, which is the port without TLS; "
-            "write another one"
+            f"[TLS_PORT_CONFLICT] {instance.where('redis_tls_port')[0]}: is {port}, which is also the plain port. "
+            "Use a different port"
         )
     yield from _beyond_the_last_port(instance, options)
     if instance.tls() == REQUIRED and integer(instance.values.get("redis_announce_port"), 0):
         yield (
-            f"[TLS_ANNOUNCE_PORT_CONFLICT] {label_of(instance, 'redis_announce_port')}: is that of the plain port, "
-            "which redis_tls: required "
-            "closes; leave it out, and let redis_tls_port be the port that others use"
+            f"[TLS_ANNOUNCE_PORT_CONFLICT] {label_of(instance, 'redis_announce_port')}: applies to the plain port, "
+            "which redis_tls: required closes. Remove it, and set redis_tls_port to the port that other hosts use"
         )
     series = tuple(int(part) for part in version.split(".")[:2]) if version else USERS_SINCE
     if instance.knows_certificates() and series < USERS_SINCE:
         where = label_of(instance, "redis_tls_clients")
         yield (
-            f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificates are logins from Redis 8.6 on, "
-            f"and the server is {version}; write both"
+            f"[TLS_CERT_LOGIN_UNSUPPORTED] {where}: certificate authentication requires Redis 8.6 or later, "
+            f"but the server is {version}. Use the value both"
         )
     if modes.of(instance.mode()).has_slots and series < BUS_SINCE:
         where = label_of(instance, "redis_tls")
         yield (
-            f"[TLS_CLUSTER_UNSUPPORTED] {where}: a cluster needs Redis 7.0 for it, whose bus keeps its port; "
-            f"this one is {version}"
+            f"[TLS_CLUSTER_UNSUPPORTED] {where}: TLS in a cluster requires Redis 7.0 or later, which has cluster-port, "
+            f"but the server is {version}"
         )
 
 
 def _beyond_the_last_port(instance, options):
-    """Yield where a port follows from the plain one, and there is none of this number; those written are told there."""
+    """Yield an error if a default TLS port exceeds 65535. Explicit ports are validated with the other variables."""
     ports = {"redis_tls_port": instance.tls_port(options)}
     if instance.tls() == REQUIRED and modes.of(instance.mode()).has_sentinels:
         ports["redis_sentinel_tls_port"] = instance.sentinel_tls_port(options)
     for name, port in ports.items():
         if port > HIGHEST_PORT and name not in instance.values:
-            why = f"{TLS} above {name.replace('_tls', '')}, and ports end at {HIGHEST_PORT}"
-            yield f"[TLS_DEFAULT_PORT_INVALID] {name}: would be {port}, {why}; write one that is free"
+            reason = f"{name.replace('_tls', '')} plus {TLS}, but the highest port is {HIGHEST_PORT}"
+            yield f"[TLS_DEFAULT_PORT_INVALID] {name}: defaults to {port}, {reason}. Set it to a free port"
 
 
 def of_deployments(members_of, deployments):
-    """Yield (refuse, sentence, names) where deployments that share a Sentinel do not declare the same.
+    """Yield (is_error, message, hosts) about TLS settings across deployments.
 
-    And where new certificates are asked for that no deployment has.
+    Deployments that share a Sentinel must agree on TLS and on the CA, and redis_rotate_certificates must name a
+    deployment with TLS.
     """
-    having = [name for name, members in members_of.items() if members[0].tls() != OFF]
+    with_tls = [name for name, members in members_of.items() if members[0].tls() != OFF]
     wanted = {each.name: each.values.get(ROTATE) for members in members_of.values() for each in members}
-    for unknown in sorted({str(name) for name in wanted.values() if name} - {*having}):
-        known = f"write one of {', '.join(having)}" if having else "leave it out"
+    for unknown in sorted({str(name) for name in wanted.values() if name} - {*with_tls}):
+        remedy = f"Use one of {', '.join(with_tls)}" if with_tls else "Remove the variable"
         yield (
             True,
-            f"[TLS_ROTATION_TARGET_UNKNOWN] {ROTATE}: no deployment with TLS is called {unknown}; {known}",
+            f"[TLS_ROTATION_TARGET_UNKNOWN] {ROTATE}: {unknown} is not a deployment with TLS. {remedy}",
             [*wanted],
         )
     sentinels_of = {name: {each["host"] for each in deployments[name]["sentinels"]} for name in members_of}
     for names in _together(members_of, sentinels_of):
         declared = {name: members_of[name][0].tls() for name in names}
         hosts = [each.name for name in names for each in members_of[name]]
-        speaking = [name for name in names if declared[name] != OFF]
-        folders = {_identify_authority(members_of[name][0], name) for name in speaking}
+        group_with_tls = [name for name in names if declared[name] != OFF]
+        authorities = {_identify_authority(members_of[name][0], name) for name in group_with_tls}
         if len({level == REQUIRED for level in declared.values()}) > 1:
             levels_text = ", ".join(f"{name} {level}" for name, level in declared.items())
             yield (
                 True,
-                f"[TLS_SENTINEL_MODE_MISMATCH] redis_tls: {' and '.join(names)} have a Sentinel in common, "
-                "which speaks TLS to all or to none "
-                f"({levels_text}); write the same for them, or give each Sentinels of its own",
+                f"[TLS_SENTINEL_MODE_MISMATCH] redis_tls: {' and '.join(names)} share a Sentinel, "
+                f"which uses TLS for all of its deployments or for none ({levels_text}). "
+                "Use the same value for them, or give each its own Sentinels",
                 hosts,
             )
-        elif len(folders) > 1:
+        elif len(authorities) > 1:
             yield (
                 True,
-                f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(speaking)} have a Sentinel in common, "
-                "whose certificate is of one CA; "
-                "write the same redis_ca_dir for them, and the same redis_ca_certificate if one of them has it",
+                f"[TLS_SENTINEL_CA_MISMATCH] redis_ca_dir: {' and '.join(group_with_tls)} share a Sentinel, "
+                "whose certificate can come from only one CA. "
+                "Use the same redis_ca_dir for them, and the same redis_ca_certificate if it is set",
                 hosts,
             )

@@ -1,4 +1,4 @@
-"""The users that an inventory declares: what is wrong with them, and what a module takes of them."""
+"""Validate redis_users, and convert it to the `users` option of the modules."""
 
 import hashlib
 import re
@@ -15,14 +15,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables impor
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
 LONGEST_COMMON_NAME = 64
-# Who may log in is said by `password`; reset would take that away.
+# Rules that change passwords, which only the key `password` may set. `reset` would remove them.
 _OF_A_LOGIN = re.compile(r"[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
-# What the meaning of a rule depends on.
+# Directives that affect which ACL rules are valid.
 _DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
 
 
-# Who logs in where `default` is off, with the least that works on each version: replicas and nodes of a cluster, and
-# Sentinels (src/replication.c, src/sentinel.c).
+# The users that replace `default` for replicas, cluster nodes and Sentinels, with the minimal permissions that work on
+# every version (src/replication.c, src/sentinel.c).
 REPLICA, SENTINEL = redis_users.REPLICA, redis_users.SENTINEL
 LINKS = {
     REPLICA: "+psync +replconf +ping",
@@ -34,12 +34,12 @@ LINKS = {
 
 
 def link_password(password, user):
-    """Return the password of a user of the links: who reads it in a file cannot tell redis_password from it."""
+    """Derive the password of a replication or Sentinel user. It does not reveal redis_password."""
     return hashlib.sha256(f"{user} {password}".encode()).hexdigest()
 
 
 def of_links(password, mode):
-    """Return the users that take the place of `default` in a deployment of this mode, as the module takes them."""
+    """Return the users that replace `default` in this mode, in the format of the modules."""
     kind = modes.of(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
     found = [(redis_users.ADMIN, "~* &* +@all", password)]
@@ -51,25 +51,25 @@ def of_links(password, mode):
 
 
 def present(declared):
-    """Return the users that are wanted."""
+    """Return the users whose state is present."""
     return [user for user in declared or [] if user.get("state", "present") == "present"]
 
 
 def has_cache(user):
-    """Whether a user may use the key families of the cache; a text such as 'no' is a boolean here, as elsewhere."""
+    """Whether a user may access the cache key families. Strings such as "no" count as booleans."""
     return boolean(user.get("cache"), strict=False)
 
 
 def former(declared, policy):
-    """Return the names of those that go, as the module takes them."""
+    """Return the names of the users to remove. With the policy "exact", a wildcard stands for all undeclared users."""
     gone = [user["name"] for user in declared or [] if user.get("state") == "absent"]
     return [redis_users.ALL] if policy == "exact" else gone
 
 
 def wanted(declared, of_cache=""):
-    """Return the users as the module takes them: of a password its digest alone.
+    """Return [{name, rules, digests}] for the modules. Passwords appear only as SHA-256 hashes.
 
-    `of_cache` is what those may do that say `cache`, before rules of their own.
+    `of_cache` contains the rules for users with `cache: true`. They precede the user's own rules.
     """
     return [
         {
@@ -86,16 +86,16 @@ def wanted(declared, of_cache=""):
 
 
 def problems(instance, schema):
-    """Yield what is wrong with the users of an instance, beyond what its argument specification says."""
-    closed = not boolean(instance.values.get("redis_default_user", True), strict=False)
-    for name in ("aclfile", "masteruser") if closed else ():
+    """Yield the errors in an instance's users that the argument specification does not detect."""
+    is_default_disabled = not boolean(instance.values.get("redis_default_user", True), strict=False)
+    for name in ("aclfile", "masteruser") if is_default_disabled else ():
         if instance.directives().get(name):
             yield (
-                f"[REDIS_DIRECTIVE_CONFLICT] {instance.where(name)[0]}: does not go with redis_default_user: off; "
-                "leave one of them out"
+                f"[REDIS_DIRECTIVE_CONFLICT] {instance.where(name)[0]}: cannot be combined with "
+                "redis_default_user: false. Remove one of them"
             )
     declared = instance.values.get(VARIABLE)
-    # what is no list of mappings is told by the check of the variables
+    # Variable validation reports a value that is not a list of mappings.
     if not isinstance(declared, list) or not all(map(_has_name, declared)):
         return
     where, names = label_of(instance, VARIABLE), [each["name"] for each in declared]
@@ -109,15 +109,15 @@ def problems(instance, schema):
 
 
 def _has_name(user):
-    """Whether an entry is a user; another one is told by the check of the variables."""
+    """Whether an entry is a mapping with a name. Variable validation reports other entries."""
     return isinstance(user, dict) and isinstance(user.get("name"), str)
 
 
 def missed(members_of, applications):
-    """Yield where an application logs in as a user that a run would take away.
+    """Yield an error for each user that the run would remove although an application connects as it.
 
-    `members_of` are {deployment: instances}. `applications` returns {host: {app_env_deployment, app_env_redis_user}},
-    and is asked only where users go; one that names no deployment uses the only one there is.
+    `members_of` is {deployment: instances}. `applications()` returns {host: {app_env_deployment, app_env_redis_user}}
+    and is called only if users are removed. An application that names no deployment uses the only one.
     """
     for deployment, members in members_of.items():
         declared, policy = (members[0].values.get(name) for name in (VARIABLE, "redis_users_policy"))
@@ -128,23 +128,23 @@ def missed(members_of, applications):
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
             if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
                 yield (
-                    f"[ACL_USER_NEEDED_BY_APP] {label_of(members[0], VARIABLE)}: {name!r} would be taken away, "
-                    f"and {host} logs in so; "
-                    "write another app_env_redis_user for it, and run playbooks/app_env.yml before"
+                    f"[ACL_USER_NEEDED_BY_APP] {label_of(members[0], VARIABLE)}: {name!r} would be removed, "
+                    f"but {host} connects as this user. "
+                    "Change its app_env_redis_user and run playbooks/app_env.yml first"
                 )
 
 
 def _wrong_name(name, names):
     if not re.fullmatch(r"[\w.:@+-]+", name):
-        return "[ACL_USER_NAME_INVALID] is no name for a user; write letters, digits and . : @ + - _"
+        return "[ACL_USER_NAME_INVALID] is not a valid user name. Use letters, digits and . : @ + - _"
     if names.count(name) > 1:
-        return "[ACL_USER_DUPLICATE] stands there twice"
+        return "[ACL_USER_DUPLICATE] is listed twice"
     if name == redis_users.DEFAULT:
-        return "[ACL_USER_NAME_RESERVED] is the user of the toolkit, replicas and Sentinels; write redis_password"
+        return "[ACL_USER_NAME_RESERVED] is reserved for Cistern, replicas and Sentinels. Use redis_password for it"
     if name.startswith(redis_users.PREFIX):
         return (
-            f"[ACL_USER_PREFIX_RESERVED] begins with {redis_users.PREFIX}, as the users of the toolkit do; "
-            "write another name"
+            f"[ACL_USER_PREFIX_RESERVED] starts with {redis_users.PREFIX}, which is reserved for Cistern's users. "
+            "Use another name"
         )
     return ""
 
@@ -152,33 +152,33 @@ def _wrong_name(name, names):
 def _wrong(instance, user):
     password = user.get("password")
     if not password and not instance.knows_certificates():
-        return "[ACL_PASSWORD_MISSING] has no password; write one into the vault, or state: absent"
+        return "[ACL_PASSWORD_MISSING] has no password. Set one from the vault, or set state: absent"
     if not password and len(user["name"]) > LONGEST_COMMON_NAME:
-        limit = f"{LONGEST_COMMON_NAME} characters at most"
-        return f"[ACL_USER_NAME_TOO_LONG] is known by its certificate, whose name has {limit}; write a shorter one"
+        limit = f"at most {LONGEST_COMMON_NAME} characters"
+        return f"[ACL_USER_NAME_TOO_LONG] must fit a certificate's common name, which has {limit}. Use a shorter name"
     if password and not isinstance(password, str):
         return ""
     if password and len(password) < validation.SHORTEST_PASSWORD:
         return (
-            f"[VAR_PASSWORD_TOO_SHORT] has a password of {len(password)} characters; "
-            f"write at least {validation.SHORTEST_PASSWORD}"
+            f"[VAR_PASSWORD_TOO_SHORT] has a password of {len(password)} characters. "
+            f"Use at least {validation.SHORTEST_PASSWORD}"
         )
     if re.search(r"[\n\r\0]", f"{password}{user.get('former_password')}"):
-        return "[VAR_LINE_BREAK] has a password with a line break; write it on one line"
+        return "[VAR_LINE_BREAK] has a password that contains a line break. Remove the line break"
     if password and password == instance.values.get("redis_password"):
         return (
-            "[ACL_ADMIN_PASSWORD_REUSED] has the password of redis_password, with which it could do everything; "
-            "write its own"
+            "[ACL_ADMIN_PASSWORD_REUSED] has the same password as redis_password, which grants all permissions. "
+            "Use a separate password"
         )
     if not has_cache(user) and user.get("rules", "") == "":
-        return "[ACL_RULES_MISSING] may do nothing; write rules, or cache: true"
+        return "[ACL_RULES_MISSING] has no permissions. Set rules, or cache: true"
     if has_cache(user) and not instance.cached:
-        return "[ACL_CACHE_DISABLED] has cache: true, and the deployment says cache_families: null; write rules"
+        return "[ACL_CACHE_DISABLED] has cache: true, but the deployment has cache_families: null. Set rules instead"
     login = next((rule for rule in str(user.get("rules", "")).split() if _OF_A_LOGIN.fullmatch(rule)), "")
-    # what stands behind a sign is a secret
+    # Mask the password or hash that follows the prefix.
     return (
-        f"[ACL_RULE_SETS_PASSWORD] has the rule {re.sub('(?<=^[><#!]).*', '...', login)}; "
-        "leave it out and write password"
+        f"[ACL_RULE_SETS_PASSWORD] has the rule {re.sub('(?<=^[><#!]).*', '...', login)}, which changes passwords. "
+        "Remove it and use the key password"
         if login
         else ""
     )
@@ -191,8 +191,8 @@ def _wrong_rules(instance, user, schema):
     if re.search("[\"']", rules):
         # src/config.c, rewriteConfigUserOption
         return (
-            "[ACL_RULE_HAS_QUOTE] has a quote in its rules, "
-            "which the server would write as it is and could not read again; leave it out"
+            "[ACL_RULE_HAS_QUOTE] has a quote in its rules. "
+            "The server would save it unescaped and could not read its configuration again. Remove the quote"
         )
     depends_on = {name: value for name, value in instance.directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
@@ -206,7 +206,7 @@ def _wrong_rules(instance, user, schema):
 
 
 def _missing(instance, users, where):
-    """Yield where a login of the servers themselves would go with the users that are not wanted."""
+    """Yield an error if redis_users_policy: exact would remove a user that replicas or Sentinels connect as."""
     if instance.values.get("redis_users_policy") != "exact":
         return
     sentinel = instance.values.get("redis_sentinel_config")
@@ -216,6 +216,6 @@ def _missing(instance, users, where):
     ):
         if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:
             yield (
-                f"[ACL_USER_NEEDED_BY_SERVER] {where}: lacks {user!r}, as whom {name} logs in, "
-                "and redis_users_policy: exact would remove it"
+                f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list {user!r}, which {name} refers to, "
+                "so redis_users_policy: exact would remove it. Add the user"
             )

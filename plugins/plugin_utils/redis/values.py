@@ -1,4 +1,4 @@
-"""The check of each type of directive: one argument or one line's arguments against a line of the schema."""
+"""Validate a directive's value against its schema entry. There is one check per type."""
 
 import ipaddress
 import re
@@ -13,7 +13,7 @@ Check = Callable[[str, dict], "str | None"]
 
 
 def wrong_value(arguments: list[str], spec: dict) -> str | None:
-    """What the server would find wrong with one line's arguments, as a sentence; None if nothing."""
+    """Return the error in one line's arguments, or None if the server would accept them."""
     kind = spec["type"]
     if kind in LINES:
         return LINES[kind](arguments, spec)
@@ -23,19 +23,16 @@ def wrong_value(arguments: list[str], spec: dict) -> str | None:
 
 
 def wrong_kind(value: object, spec: dict) -> str | None:
-    """What is wrong with the inventory's own type of a scalar: YAML reads unquoted texts as something else."""
+    """Return an error if YAML has read an unquoted string as a boolean or a number, or None."""
     kind = spec["type"]
     if kind not in ("bool", "enum", "flags") and isinstance(value, bool):
-        return "[VAR_YAML_UNQUOTED_BOOLEAN] is true or false to YAML; write it in quotes if that text is meant"
+        return "[VAR_YAML_UNQUOTED_BOOLEAN] YAML reads this value as a boolean. Quote it if you mean a string"
     if kind == "octal" and isinstance(value, int) and spelled(value) is None:
-        return (
-            f"[VAR_YAML_AMBIGUOUS_NUMBER] is a number, of which nobody can tell whether {value} is octal; "
-            "write it in quotes, such as '0770'"
-        )
+        return f"[VAR_YAML_AMBIGUOUS_NUMBER] the number {value} could be octal or decimal. Quote it, such as '0770'"
     if spec.get("secret") and isinstance(value, (int, float)):
-        return "[VAR_YAML_UNQUOTED_NUMBER] is a number to YAML, which may drop zeros of it; write it in quotes"
+        return "[VAR_YAML_UNQUOTED_NUMBER] YAML reads this value as a number and may drop zeros. Quote it"
     if kind != "percents" and isinstance(value, float):
-        return "[VAR_YAML_UNQUOTED_NUMBER] is a fraction to YAML; write it in quotes if that text is meant"
+        return "[VAR_YAML_UNQUOTED_NUMBER] YAML reads this value as a float. Quote it if you mean a string"
     return None
 
 
@@ -43,7 +40,7 @@ def _number(text: str, spec: dict) -> str | None:
     low = spec.get("min", 0)
     high = spec.get("max") or (2**31 - 1 if spec["type"] in ("int", "numbers") else 2**63 - 1)
     if not re.fullmatch(r"0|-?[1-9][0-9]{0,20}", text, re.ASCII):
-        return f"[VAR_WRONG_TYPE] must be a whole number, not {text!r}"
+        return f"[VAR_WRONG_TYPE] must be an integer, not {text!r}"
     return None if low <= int(text) <= high else f"[VAR_OUT_OF_RANGE] must be from {low} to {high}, not {text}"
 
 
@@ -60,9 +57,7 @@ def _share(text: str, spec: dict) -> str | None:
     if text.endswith("%"):
         fits = re.fullmatch(r"0|[1-9][0-9]?|100", text[:-1], re.ASCII)
         return None if fits else f"[VAR_OUT_OF_RANGE] must be from 0% to 100%, not {text!r}"
-    return (
-        _memory(text, spec) and f"[VAR_INVALID_SIZE] must be a size such as 256mb or a share such as 5%, not {text!r}"
-    )
+    return _memory(text, spec) and f"[VAR_INVALID_SIZE] must be a size (256mb) or a percentage (5%), not {text!r}"
 
 
 def _enum(text: str, spec: dict) -> str | None:
@@ -79,21 +74,21 @@ def _words(text: str, spec: dict) -> str | None:
     return (
         None
         if fits
-        else f"[VAR_INVALID_CHOICE] must be words of {', '.join(spec['values'])} with one space between, not {text!r}"
+        else f"[VAR_INVALID_CHOICE] must be a space-separated list from {', '.join(spec['values'])}, not {text!r}"
     )
 
 
 def _events(text: str, spec: dict) -> str | None:
     wrong = sorted(set(text) - set(spec["values"]))
-    return f"[VAR_INVALID_CHOICE] must be letters of {spec['values']}, not {''.join(wrong)!r}" if wrong else None
+    return f"[VAR_INVALID_CHOICE] must use only the letters {spec['values']}, not {''.join(wrong)!r}" if wrong else None
 
 
 def _template(text: str, spec: dict) -> str | None:
-    # The server reads {{ as one brace and asks for a text that is not blank; title and the paths may be empty.
+    # The server reads {{ as one brace and requires a non-blank result. The title and the paths may expand to nothing.
     rest = TITLE.sub(lambda found: "x" if found[1] in (None, "listen-addr", "port", "tls-port") else "", text)
     if "{" in TITLE.sub("", text):
         return "[VAR_INVALID_CHOICE] must use only {" + "}, {".join(TITLE_WORDS) + "}"
-    return None if rest.strip(" ") else "[VAR_EMPTY] must not make a blank title"
+    return None if rest.strip(" ") else "[VAR_EMPTY] must not produce a blank process title"
 
 
 def _text(text: str, spec: dict) -> str | None:
@@ -125,7 +120,7 @@ def _flags(line: list[str], spec: dict) -> str | None:
     words = [word.lower() for word in line]
     wrong = next((found for found in (_enum(word, spec) for word in words or [""]) if found), None)
     both = {"save", "nosave"} <= set(words)
-    return wrong or ("[REDIS_DIRECTIVE_CONFLICT] must not ask for both save and nosave" if both else None)
+    return wrong or ("[REDIS_DIRECTIVE_CONFLICT] must not contain both save and nosave" if both else None)
 
 
 def _addresses(line: list[str], spec: dict) -> str | None:
@@ -154,7 +149,7 @@ def _numbers(line: list[str], spec: dict) -> str | None:
 
 def _endpoint(line: list[str], spec: dict) -> str | None:
     if len(line) != 2 or not line[0] or [word.lower() for word in line] == ["no", "one"]:
-        return "[VAR_INVALID_FORMAT] must be a host and a port; null takes it away"
+        return "[VAR_INVALID_FORMAT] must be a host and a port, or null to unset it"
     return (
         _number(line[1], {"type": "int", "min": 1, "max": 65535})
         and f"[VAR_OUT_OF_RANGE] must end in a port, not {line[1]!r}"
@@ -178,7 +173,7 @@ def _output_limits(line: list[str], spec: dict) -> str | None:
             f"not {' '.join(line)!r}"
         )
     if line[0].lower() not in ("normal", "replica", "slave", "pubsub"):
-        return f"[VAR_INVALID_CHOICE] must be about normal, replica or pubsub, not {line[0]!r}"
+        return f"[VAR_INVALID_CHOICE] must start with the client class normal, replica or pubsub, not {line[0]!r}"
     return _memory(line[1], {}) or _memory(line[2], {}) or _number(line[3], {"type": "int"})
 
 

@@ -1,6 +1,6 @@
-"""What is wrong with the variables of one Redis instance: pure functions over what the inventory says.
+"""Validate the variables of one Redis instance.
 
-Each error is a sentence: which variable, where it was written, what is wrong, what to write.
+Each error states the variable, its file and line, the problem and the remedy.
 """
 
 import re
@@ -12,34 +12,34 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import directiv
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import links as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
 
-# Directives that the toolkit computes, with what to write instead.
+# {directive that Cistern manages: remedy}
 COMPUTED = {
-    "bind": "write redis_bind",
-    "port": "write redis_port",
-    "requirepass": "write redis_password",
-    "masterauth": "write redis_password",
-    "primaryauth": "write redis_password",
-    "dir": "write redis_data_dir",
-    "logfile": "write redis_log_file",
-    "pidfile": "leave it out, the unit says where it lies",
-    "daemonize": "leave it out, systemd runs the server",
-    "supervised": "leave it out, systemd runs the server",
-    "replicaof": "leave it out, the servers know who is primary",
-    "slaveof": "leave it out, the servers know who is primary",
-    "replica-announce-ip": "write redis_address",
-    "slave-announce-ip": "write redis_address",
-    "replica-announce-port": "write redis_announce_port",
-    "slave-announce-port": "write redis_announce_port",
-    "cluster-enabled": "write redis_mode",
-    "cluster-config-file": "leave it out",
-    "cluster-announce-ip": "write redis_address",
-    "cluster-announce-port": "write redis_announce_port",
-    "user": "write redis_users",
+    "bind": "use redis_bind",
+    "port": "use redis_port",
+    "requirepass": "use redis_password",
+    "masterauth": "use redis_password",
+    "primaryauth": "use redis_password",
+    "dir": "use redis_data_dir",
+    "logfile": "use redis_log_file",
+    "pidfile": "remove it, because the systemd unit defines the path",
+    "daemonize": "remove it, because systemd runs the server",
+    "supervised": "remove it, because systemd runs the server",
+    "replicaof": "remove it, because the primary is determined at runtime",
+    "slaveof": "remove it, because the primary is determined at runtime",
+    "replica-announce-ip": "use redis_address",
+    "slave-announce-ip": "use redis_address",
+    "replica-announce-port": "use redis_announce_port",
+    "slave-announce-port": "use redis_announce_port",
+    "cluster-enabled": "use redis_mode",
+    "cluster-config-file": "remove it",
+    "cluster-announce-ip": "use redis_address",
+    "cluster-announce-port": "use redis_announce_port",
+    "user": "use redis_users",
 }
 PORTS = ("redis_port", "redis_tls_port", "redis_sentinel_port", "redis_sentinel_tls_port")
 HIGHEST_PORT = 65535
 VERSION = r"\d+\.\d+(\.\d+)?"
-# The packaged unit hides these folders from the server.
+# The packaged unit hides these directories from the server.
 HIDDEN_FOLDERS = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
 
 
@@ -52,23 +52,23 @@ def problems(instance, options):
 
 def _formats(instance, options):
     for name, pattern, problem in (
-        ("redis_instance", r"([a-z0-9][a-z0-9-]*)?", "small letters, digits and hyphens"),
-        ("redis_deployment", r"[a-z0-9][a-z0-9_-]*", "small letters, digits, hyphens and underscores"),
+        ("redis_instance", r"([a-z0-9][a-z0-9-]*)?", "lower-case letters, digits and hyphens"),
+        ("redis_deployment", r"[a-z0-9][a-z0-9_-]*", "lower-case letters, digits, hyphens and underscores"),
         (
             "redis_sentinel_master_name",
             r"([A-Za-z0-9_][A-Za-z0-9._-]*)?",
             "letters, digits, dots, hyphens and underscores",
         ),
         ("redis_version", rf"({VERSION})?", 'a version such as "7.0" or "7.0.15", in quotes'),
-        # modules take another one for the same folder than the check does
-        ("redis_ca_dir", r"/[^\n]*", 'a path from the root, such as "{{ inventory_dir }}/.ca"'),
+        # Modules would resolve a relative path differently than validation does.
+        ("redis_ca_dir", r"/[^\n]*", 'an absolute path, such as "{{ inventory_dir }}/.ca"'),
     ):
         value = instance.values.get(name)
         if isinstance(value, str) and not re.fullmatch(pattern, value):
             yield f"[VAR_INVALID_FORMAT] {label_of(instance, name)}: must be {problem}, not '{value}'"
     for name, low, high in (
         *((port, 1, HIGHEST_PORT) for port in PORTS),
-        # 0 is that of the server
+        # 0 means the server's own port.
         *((f"{part}_announce_port", 0, HIGHEST_PORT) for part in ("redis", "redis_sentinel")),
         ("redis_oom_score_adjust", -1000, 1000),
         ("redis_memory_headroom", 0, 300),
@@ -83,30 +83,30 @@ def _formats(instance, options):
         missing = [key for key in ("uri", "suite", "components", "key") if not repository.get(key)]
         if missing:
             where = label_of(instance, "redis_apt_repository")
-            yield f"[VAR_MISSING_KEY] {where}: needs {', '.join(missing)} where redis_package_source is repository"
+            yield f"[VAR_MISSING_KEY] {where}: needs {', '.join(missing)} when redis_package_source is repository"
     if instance.values.get("redis_bind") == []:
-        yield f"[VAR_EMPTY] {label_of(instance, 'redis_bind')}: is empty; write at least one address"
+        yield f"[VAR_EMPTY] {label_of(instance, 'redis_bind')}: is empty. Specify at least one address"
 
 
 def settings(instance, schema):
-    """Yield what is wrong with the directives of the instance: each layer by itself, then all of them together."""
+    """Yield the errors in an instance's directives: first in each layer, then in the merged settings."""
     version = version_of(instance)
-    # servers of packages.redis.io are built with more than the distributions' are
+    # Builds from packages.redis.io support more features than those of the distributions.
     vendor = instance.values.get("redis_package_source", "distribution") != "distribution"
     written = {name for layer in instance.layers().values() for name in layer}
     merged = {
         name: value
         for name, value in instance.directives().items()
-        # an older server does without what the baseline alone says
+        # Skip baseline directives that an older server does not support.
         if (name in written or redis_directives.is_known(name, schema, version))
-        # what these need of each other is computed with redis_tls
+        # With redis_tls, Cistern sets the directives that these depend on.
         and not (instance.tls() != "off" and name.startswith("tls-"))
     }
     for layer in LAYERS:
         values = instance.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             messages = (
-                [f"[REDIS_DIRECTIVE_MANAGED] is computed; {COMPUTED[key]}"]
+                [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {COMPUTED[key]}"]
                 if key in COMPUTED
                 else [
                     problem.message
@@ -126,35 +126,34 @@ def settings(instance, schema):
 
 
 def downgrade(instance):
-    """A server cannot be sure to read what a newer one wrote."""
+    """Yield an error for a downgrade, because an older server may be unable to read the data files."""
     pinned, installed = _pinned(instance), instance.facts and instance.facts["packages"].get("redis-server")
     if not pinned or not installed:
         return
-    has = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
+    current = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
     parts = [int(part) for part in pinned.split(".")]
-    if [int(part) for part in has.split(".")][: len(parts)] > parts:
+    if [int(part) for part in current.split(".")][: len(parts)] > parts:
         yield (
             f"[REDIS_DOWNGRADE_REFUSED] {label_of(instance, 'redis_version')}: "
-            f"{pinned} is older than the {has} that is installed, "
-            "whose data it may not read; "
-            f"write {has} or newer"
+            f"{pinned} is older than the installed {current}, and may be unable to read its data files. "
+            f"Use {current} or later"
         )
 
 
 def version_of(instance):
-    """Return the version of its server, else the pinned one; None where nobody knows it."""
+    """Return the installed or candidate version, or else the pinned version, or None if it is unknown."""
     return (instance.facts and _server_version(instance.facts)) or _pinned(instance)
 
 
 def _pinned(instance):
-    """Return the pinned version, None where there is none or it is not one."""
+    """Return redis_version, or None if it is empty or invalid."""
     version = instance.values.get("redis_version")
     return version if isinstance(version, str) and re.fullmatch(VERSION, version) else None
 
 
 def _server_version(facts):
-    """Return the version of the server that is installed or would be: 5:7.0.15-1~deb12u1 is 7.0.15."""
-    # of a source or a version that the run has still to write, another one comes
+    """Return the upstream version of the installed or candidate package: 7.0.15 for 5:7.0.15-1~deb12u1."""
+    # The candidate is unknown if the run will change the repository or the version pin.
     offered = "" if facts.get("differing_files") else facts.get("offered", "")
     text = (facts["packages"].get("redis-server") or {}).get("version") or offered
     found = re.match(r"(?:\d+:)?(\d+\.\d+\.\d+)", text)
@@ -172,6 +171,6 @@ def folders(instance, options):
             if f"{path}/".startswith(f"{folder}/"):
                 where = label_of(instance, name)
                 yield (
-                    f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the unit hides {folder} from the server; "
-                    "write a folder elsewhere, such as /srv/redis"
+                    f"[REDIS_PATH_OUTSIDE_SANDBOX] {where}: the systemd unit hides {folder} from the server. "
+                    "Use another directory, such as /srv/redis"
                 )

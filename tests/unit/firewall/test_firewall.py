@@ -137,5 +137,5 @@ RULES = """
 def test_who_would_be_refused(port, address, refused):
     program = runpy.run_path(PATH)
     lines = [f"0 0 192.0.2.9:{port} {address}:40000", "0 0 127.0.0.1:40000 192.0.2.9:16379"]
-    found = program["refused"](RULES, lines)
+    found = program["find_blocked_clients"](RULES, lines)
     assert found == ([(address.partition("%")[0].strip("[]"), port)] if refused else [])

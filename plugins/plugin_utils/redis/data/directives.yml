@@ -1,35 +1,35 @@
 ---
 # yamllint disable rule:line-length
-# The schema of redis.conf: one line a directive, sorted. It serves the check, the apply, the documentation and a test that
-# compares it with real servers (tests/oracle). Covered: Redis 6.0, 6.2, 7.0, 7.2, 7.4, 8.0 and Valkey 8.0.
+# The schema of redis.conf: one line per directive, sorted. Validation, the modules and the documentation use it, and
+# tests/oracle compares it with real servers. Covered: Redis 6.0, 6.2, 7.0, 7.2, 7.4, 8.0 and Valkey 8.0.
 #
-# Keys of a line:
-#   type       what a value looks like, see below
+# Keys of an entry:
+#   type       the format of the value; see below
 #   values     the words (or letters) that the type allows
-#   min, max   bounds of a number; for texts the length in bytes. Left out: 0 and what the type can hold
-#   count      how many numbers there are
-#   default    what CONFIG GET says when the file is silent; left out where there is none
-#   live       whether CONFIG SET changes it while the server runs; '6.2' means: from that version on
-#   since      first Redis that knows the name; until: the last one (later ones refuse or ignore it)
-#   valkey     true: Valkey 8 knows it although Redis 7.2, from which it stems, does not; only: no Redis knows it
-#   alias      another name of the directive named; only since, until and valkey are its own
-#   many       repeated lines add up, so a list repeats the directive; elsewhere a list gives one line's arguments
-#   file_only  a line of the file that CONFIG GET does not know
+#   min, max   bounds of a number, or of a string's length in bytes. The defaults are 0 and the limit of the type
+#   count      the required count of numbers
+#   default    the result of CONFIG GET if the directive is not set; omitted if there is none
+#   live       whether CONFIG SET can change it at runtime; '6.2' means from that version on
+#   since      the first Redis version that supports it; until: the last one (later ones reject or ignore it)
+#   valkey     true: Valkey 8 supports it although Redis 7.2, its base, does not; only: no Redis version supports it
+#   alias      the directive for which this is another name; only since, until and valkey may differ from it
+#   many       the directive is repeatable, so a list becomes several lines; otherwise a list is one line's arguments
+#   file_only  valid in the file, but unknown to CONFIG GET
 #   secret     the value is never shown
-#   package    vendor: only servers built with Redis's own jemalloc (packages.redis.io), not Debian's and Ubuntu's
-# A value that differs by version is a mapping: each one holds from its version on, `valkey` for Valkey.
+#   package    vendor: requires Redis's bundled jemalloc (packages.redis.io), which Debian and Ubuntu do not use
+# A version-dependent value is a mapping {first version: value}, with the key `valkey` for Valkey.
 #
 # Types of one argument:
 #   bool              yes, no
-#   int, long         a whole number; int ends at 2^31-1 unless max says otherwise, long at 2^63-1
+#   int, long         an integer; the default max is 2^31-1 for int and 2^63-1 for long
 #   octal             file mode such as 770
 #   memory            bytes, or a number with b, k, kb, m, mb, g, gb
 #   memory_or_percent the same, or 5%
 #   enum              one of values
-#   string            any text, '' included unless min is 1
-#   path, filename    an absolute path, as a relative one depends on where the server is started; a name without slashes
-#   hostname, nodename, locale, ipv4, ipv6   texts with a limited alphabet
-#   template          text with {variables} of the process title
+#   string            any string; may be empty unless min is 1
+#   path, filename    an absolute path (a relative one depends on the working directory); a name without slashes
+#   hostname, nodename, locale, ipv4, ipv6   strings with a limited character set
+#   template          a process title with {variables}
 #   events            letters of values
 #   words             words of values, in one argument
 # Types of several arguments (one string, split as the server splits a line, or a list):
@@ -44,10 +44,10 @@
 #   user              name, ACL rules
 #   module            path, arguments
 #
-# Not listed on purpose: directives that the server hides because they serve its own tests (but cluster-ping-interval,
-# without which a failover takes half as long again), and dead words that it reads and ignores. Some bounds are ours: hz (the server would silently use 1 or 500), maxclients (Linux allows a process
-# 1048576 open files, 32 are the server's own), databases (each costs memory), names of files (a longer one fails when
-# it is opened; appendfilename gets a suffix) and unixsocket (a longer path is cut).
+# Deliberately omitted: obsolete directives that the server ignores, and hidden directives meant for its own tests (except
+# cluster-ping-interval, without which a failover takes 50% longer). Cistern adds some bounds: hz (the server would silently
+# clamp it to 1..500), maxclients (Linux allows 1048576 open files per process, and the server reserves 32), databases (each uses
+# memory), file names (a longer one fails to open; appendfilename gets a suffix) and unixsocket (a longer path is truncated).
 __redis_directives:
   acl-pubsub-default: {type: enum, values: [allchannels, resetchannels], default: {'6.2': allchannels, '7.0': resetchannels}, live: true, since: '6.2'}
   aclfile: {type: path, default: '', live: false}
