@@ -1,18 +1,18 @@
-# What `ansible-galaxy collection build` packs, and what it needs.
+# Metadata for `ansible-galaxy collection build`.
 namespace: cistern
 name: core
 version: 0.1.0
 readme: README.md
 authors:
   - Cistern
-description: Redis (cache, replication, Sentinel) and Citus on Ubuntu and Debian, provisioned, proven and kept right
+description: Provision and operate Redis (standalone, replication, Sentinel, Cluster) and Citus on Ubuntu and Debian
 license_file: LICENSE
 tags: [redis, sentinel, postgresql, citus, cache, monitoring]
 dependencies:
   community.crypto: '>=3.0.0'
   community.postgresql: '>=4.0.0'
 repository: https://github.com/cistern/core
-# What only a checkout needs: its tests, its lab, the inventories and the tools of development.
+# Files that only a development checkout needs: tests, the lab, inventories and tools.
 build_ignore:
   - .ansible
   - .ansible-lint

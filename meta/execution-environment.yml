@@ -1,5 +1,5 @@
 ---
-# What an image needs that has this collection in it.
+# Dependencies of an execution environment that contains this collection.
 version: 1
 dependencies:
   python: meta/ee-requirements.txt

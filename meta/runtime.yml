@@ -1,3 +1,3 @@
 ---
-# The oldest ansible-core on which the suite runs.
+# The oldest ansible-core version that is tested.
 requires_ansible: '>=2.19.0'

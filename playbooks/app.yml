@@ -20,8 +20,8 @@
       ansible.builtin.assert:
         that: groups.app | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
         fail_msg: >-
-          [APP_EXAMPLE_NOT_ENABLED] No host of the inventory runs the example;
-          put one into the group app, and write app_example: true for it. No host was touched.
+          [APP_EXAMPLE_NOT_ENABLED] The example is not enabled on any host.
+          Add a host to the group app and set app_example: true for it. No host was touched.
         quiet: true
       run_once: true
 

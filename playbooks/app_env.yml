@@ -20,7 +20,7 @@
       ansible.builtin.assert:
         that: groups.app | default([]) != []
         fail_msg: >-
-          [APP_GROUP_EMPTY] The inventory has no host in the group app; put the hosts that get the .env into it. No host was touched.
+          [APP_GROUP_EMPTY] The group app has no hosts. Add the hosts that need the .env file to it. No host was touched.
         quiet: true
       run_once: true
 

@@ -16,7 +16,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Remove the selected targets
+    - name: Remove the selected workers or the cluster
       ansible.builtin.import_role:
         name: cistern.core.citus
         tasks_from: remove

@@ -21,7 +21,7 @@
           groups.app | default([]) | difference(ansible_play_hosts_all) == [] and groups.citus | default([]) | intersect(ansible_play_hosts_all) != []
         fail_msg: >-
           [CITUS_ROTATION_LIMIT_PARTIAL]
-          --limit: a password changes on all nodes, and for each host of the group app; leave it out. No host was touched.
+          --limit: a password rotation must include all Citus nodes and all hosts of the group app. Remove --limit. No host was touched.
         quiet: true
       run_once: true
       tags: [always]

@@ -17,7 +17,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Remove the selected targets
+    - name: Remove monitoring from the selected machines
       ansible.builtin.import_role:
         name: cistern.core.monitoring
         tasks_from: remove

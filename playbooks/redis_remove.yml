@@ -17,7 +17,7 @@
   become: true
   gather_facts: false
   tasks:
-    - name: Remove the selected targets
+    - name: Remove the selected instances
       ansible.builtin.import_role:
         name: cistern.core.redis
         tasks_from: remove

@@ -22,7 +22,7 @@
     __cistern_in_site: true
     __site_has: "{{ lookup('cistern.core.spec', 'preflight.groups') }}"
   tasks:
-    - name: Validate and inspect
+    - name: Validate the inventory and inspect the hosts
       tags: [always]
       check_mode: false
       block:

@@ -1,5 +1,5 @@
 ---
-# The machines of the development environment. One inventory host is one Redis instance.
+# The development environment. Each inventory host in the group redis is one Redis instance.
 all:
   children:
     redis:

@@ -1,5 +1,5 @@
--- The tables of the chat platform, as a migration of the application would make them: before `citus_tables` of the inventory
--- distributes them. A key contains the column that its table is distributed by.
+-- The chat application's tables, as a schema migration would create them. `citus_tables` in the inventory then distributes them.
+-- Every primary key includes the table's distribution column.
 BEGIN;
 
 CREATE TABLE IF NOT EXISTS countries (

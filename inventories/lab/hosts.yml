@@ -1,5 +1,5 @@
-# The hosts that `make up` starts on this machine: a cache with a primary, two replicas and three Sentinels, a second Redis beside
-# the first, a Citus of a coordinator and two workers, a machine that watches them, and one with the application.
+# The local containers that `make up` starts: a cache (a primary, two replicas and three Sentinels), a second Redis instance, a Citus cluster (a
+# coordinator and two workers), a monitoring host and an application host.
 all:
   vars:
     cistern_monitoring: true
@@ -35,17 +35,17 @@ all:
               ansible_host: 10.213.1.22
             citus3:
               ansible_host: 10.213.1.23
-    # watches all of them
+    # Monitors all other hosts.
     monitoring:
       hosts:
         watch1:
           ansible_host: 10.213.1.31
-    # the example application, on all of it
+    # Runs the example application, which uses Redis and Citus.
     app:
       hosts:
         app1:
           ansible_host: 10.213.1.41
-    # serves the packages of Citus to the others; a real environment takes them from repos.citusdata.com
+    # Serves the Citus packages to the other hosts. A real environment uses repos.citusdata.com.
     archive:
       hosts:
         citus1:

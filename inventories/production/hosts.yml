@@ -1,7 +1,6 @@
 ---
-# The machines of production. One inventory host is one Redis instance: the sessions share the machines of the cache, with a
-# port and a name of their own, and one Sentinel on each machine watches both. redis_address is where the others and the
-# application reach an instance.
+# The production environment. Each inventory host in the group redis is one Redis instance. The session store shares the cache machines, with its own
+# port and instance name, and one Sentinel per machine monitors both deployments. Peers and the application connect to redis_address.
 all:
   vars:
     cistern_monitoring: true

@@ -1,5 +1,5 @@
 ---
-# The machines of the staging environment: shaped like production, smaller. One inventory host is one Redis instance.
+# The staging environment: a smaller copy of production. Each inventory host in the group redis is one Redis instance.
 all:
   vars:
     cistern_monitoring: true

@@ -14,7 +14,7 @@
   run_once: true
   tags: [always]
 
-# A new member must be allowed in before it connects to its peers.
+# The firewall must allow a new member before it connects to its peers.
 - name: Apply the firewall role
   ansible.builtin.include_role: {name: cistern.core.firewall, rolespec_validate: false}
   when: inventory_hostname in __site_hosts.firewall | default([])

@@ -1,44 +1,44 @@
 ---
-# What the other roles hand over; operators write nothing of it.
+# The other roles set these variables. Operators do not.
 argument_specs:
   authority:
-    short_description: A CA on the controller, unless there is one
+    short_description: Create a certificate authority (CA) on the controller
     description:
-      - Certificates are signed there, and its key never leaves the controller.
+      - Certificates are signed on the controller, and the CA's key never leaves it.
     options:
       certificates_authority: &authority
-        description: Where the CA is, the passphrase of its key, and what a new one is called.
+        description: The CA's location, its passphrase, and the name for a new CA.
         type: dict
         required: true
         options:
-          dir: {description: Folder of V(ca.key) and V(ca.crt) on the controller., type: path, required: true}
+          dir: {description: Directory of V(ca.key) and V(ca.crt) on the controller., type: path, required: true}
           certificate: {description: PEM content that replaces V(ca.crt)., type: str, default: ''}
           key: {description: PEM content that replaces V(ca.key) if there is a C(certificate)., type: str, default: '', no_log: true}
-          passphrase: {description: Of its key; empty for none., type: str, default: '', no_log: true}
-          name: {description: Common name of a new one., type: str}
+          passphrase: {description: Passphrase of the key. Empty if it has none., type: str, default: '', no_log: true}
+          name: {description: Common name of a new CA., type: str}
   certificate:
-    short_description: A new key of a server, and a certificate that the CA signs for it
+    short_description: Generate a server key and sign a certificate for it
     description:
-      - The key is made on the server and stays there.
+      - The key is generated on the server and never leaves it.
     options:
       certificates_authority: *authority
       certificates_server:
-        description: The server.
+        description: The server that needs the certificate.
         type: dict
         required: true
         options:
-          key: {description: Path of its key; the new one lies beside it with C(.new)., type: path, required: true}
-          owner: {description: User and group whom the key belongs to., type: str, required: true}
-          common_name: {description: Name of the server., type: str, required: true}
-          names: {description: Names and addresses by which clients call it., type: list, elements: str, required: true}
-          days: {description: For how long the certificate is good., type: int, required: true}
+          key: {description: Path of the key. The new key is created with the suffix C(.new)., type: path, required: true}
+          owner: {description: User and group that own the key., type: str, required: true}
+          common_name: {description: Common name of the certificate., type: str, required: true}
+          names: {description: Host names and IP addresses that clients connect to., type: list, elements: str, required: true}
+          days: {description: Validity of the certificate in days., type: int, required: true}
   client:
-    short_description: What programs of a machine show to servers
+    short_description: Issue and install a client certificate for mTLS
     description:
-      - A key and a certificate that is no server's, both put in place.
+      - Generates a key, signs a certificate that is valid only for client authentication, and installs both.
     options:
       certificates_authority: *authority
       certificates_server:
-        description: The programs, in the words of C(certificate), and the path of the certificate.
+        description: The same keys as for the entry point C(certificate), plus C(certificate), the path to install it at.
         type: dict
         required: true

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: certificates
   author: Cistern
-  description: A small CA on the controller, and what it signs; the other roles use it
+  description: Create a CA on the controller and issue certificates for the other roles
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

@@ -1,8 +1,7 @@
 ---
-# A CA on the controller, by certificates_authority: {dir, passphrase, name}. One of the operator's own lies there before, and
-# this is not reached.
+# Creates the CA described by certificates_authority: {dir, passphrase, name}. The roles skip this file if a CA exists.
 
-- name: Certificates | Make the folder of the CA
+- name: Certificates | Create the CA directory
   ansible.builtin.file:
     path: "{{ certificates_authority.dir }}"
     state: directory
@@ -15,7 +14,7 @@
     create: true
     mode: '0644'
 
-- name: Certificates | Make the key of the CA
+- name: Certificates | Generate the CA's private key
   community.crypto.openssl_privatekey:
     path: "{{ certificates_authority.dir }}/ca.key"
     type: ECC
@@ -25,11 +24,11 @@
     regenerate: never
     mode: '0600'
 
-- name: Certificates | Describe the CA
+- name: Certificates | Create the CA's signing request
   community.crypto.openssl_csr_pipe:
     privatekey_path: "{{ certificates_authority.dir }}/ca.key"
     privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
-    # it has 64 characters at most
+    # A common name has at most 64 characters.
     common_name: "{{ certificates_authority.name[:64] }}"
     use_common_name_for_san: false
     basic_constraints: ['CA:TRUE', 'pathlen:0']
@@ -39,14 +38,14 @@
   register: __certificates_ca_request
   changed_when: false
 
-- name: Certificates | Make the certificate of the CA
+- name: Certificates | Create the self-signed CA certificate
   community.crypto.x509_certificate:
     path: "{{ certificates_authority.dir }}/ca.crt"
     csr_content: "{{ __certificates_ca_request.csr }}"
     privatekey_path: "{{ certificates_authority.dir }}/ca.key"
     privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
     provider: selfsigned
-    # clocks of hosts may be behind
+    # Allow for clock skew on the hosts.
     selfsigned_not_before: -1d
     selfsigned_not_after: +3650d
     mode: '0644'

@@ -1,29 +1,28 @@
 ---
-# A new key of a server, made on its host and never leaving it, and a certificate for it: __certificates_signed.certificate. Both
-# are put in place by the module that converges the server, by certificates_server: {key, owner, common_name, names, days} and
-# certificates_authority.
+# Generates a key on the host and signs a certificate for it, which is registered as __certificates_signed.certificate. The server's module installs
+# both. Input: certificates_server {key, owner, common_name, names, days} and certificates_authority.
 
-- name: Certificates | Refuse to sign without the key of the CA
+- name: Certificates | Require the CA's private key
   ansible.builtin.assert:
     that: (certificates_authority.dir ~ '/ca.key') is file
     fail_msg: >-
       [TLS_CA_KEY_MISSING]
-      {{ certificates_authority.dir }} on the controller has no ca.key, and {{ inventory_hostname }} is due a certificate. Put the key
-      there; one of a server that somebody else has issued goes by issued/{{ inventory_hostname }}.crt and issued/{{ inventory_hostname }}.key.
+      {{ inventory_hostname }} needs a new certificate, but {{ certificates_authority.dir }} on the controller has no ca.key. Restore the key,
+      or provide an externally issued certificate as issued/{{ inventory_hostname }}.crt and issued/{{ inventory_hostname }}.key.
     quiet: true
   when: not __certificates_uses_variables
 
-- name: Certificates | Refuse to sign with a key that is not opened
+- name: Certificates | Require the passphrase of an encrypted CA key
   ansible.builtin.assert:
     that: certificates_authority.passphrase | default('', true) != '' or 'ENCRYPTED' not in __certificates_key
     fail_msg: >-
       [TLS_CA_PASSPHRASE_MISSING]
-      {{ certificates_authority.dir }}/ca.key has a passphrase, and {{ inventory_hostname }} is due a certificate. Write it into the vault, as
-      redis_ca_passphrase or citus_ca_passphrase.
+      {{ inventory_hostname }} needs a new certificate, but {{ certificates_authority.dir }}/ca.key is protected by a passphrase. Set
+      redis_ca_passphrase or citus_ca_passphrase in the vault.
     quiet: true
   when: not __certificates_uses_variables
 
-- name: Certificates | Require a key variable that stays in memory
+- name: Certificates | Check that the CA key variable is set and will not be written to disk
   ansible.builtin.assert:
     that: certificates_authority.key != '' and not lookup('ansible.builtin.config', 'DEFAULT_KEEP_REMOTE_FILES')
     fail_msg: >-
@@ -34,7 +33,7 @@
     quiet: true
   when: __certificates_uses_variables
 
-- name: Certificates | Make the folder of keys
+- name: Certificates | Create the key directory
   ansible.builtin.file:
     path: "{{ certificates_server.key | dirname }}"
     state: directory
@@ -42,7 +41,7 @@
     group: root
     mode: '0755'
 
-- name: Certificates | Make a key
+- name: Certificates | Generate a private key
   community.crypto.openssl_privatekey:
     path: "{{ certificates_server.key }}.new"
     type: ECC
@@ -52,20 +51,20 @@
     group: "{{ certificates_server.owner }}"
     mode: '0600'
 
-- name: Certificates | Describe the server
+- name: Certificates | Create the certificate signing request
   community.crypto.openssl_csr_pipe:
     privatekey_path: "{{ certificates_server.key }}.new"
     common_name: "{{ certificates_server.common_name }}"
     subject_alt_name: "{{ __certificates_names or omit }}"
     use_common_name_for_san: false
     key_usage: [digitalSignature, keyAgreement]
-    # what has no name is no server
+    # A certificate without names is a client certificate.
     extended_key_usage: "{{ ['clientAuth'] + (['serverAuth'] if certificates_server.names else []) }}"
   register: __certificates_request
   changed_when: false
 
-# a host in other hands could ask for the name of a user who may do more, or of a server
-- name: Certificates | Refuse to sign what was not described
+# A compromised host could request the name of a server or of a more privileged user.
+- name: Certificates | Verify that the signing request has the expected names and usage
   ansible.builtin.assert:
     that:
       - (__certificates_requested.subject_ordered | map('list') | list) == [['commonName', certificates_server.common_name]]
@@ -74,12 +73,12 @@
       - certificates_server.names != [] or __certificates_requested.extended_key_usage == ['TLS Web Client Authentication']
     fail_msg: >-
       [TLS_CSR_MISMATCH]
-      {{ inventory_hostname }} asks for another certificate than it was told to, so that it may be in other hands. Nothing was signed.
+      The certificate signing request from {{ inventory_hostname }} is not the expected one. The host may be compromised. Nothing was signed.
     quiet: true
   vars:
     __certificates_requested: "{{ __certificates_request.csr | community.crypto.openssl_csr_info }}"
 
-- name: Certificates | Let the CA sign
+- name: Certificates | Sign the certificate
   community.crypto.x509_certificate_pipe:
     csr_content: "{{ __certificates_request.csr }}"
     provider: ownca
@@ -87,7 +86,7 @@
     ownca_content: "{{ certificates_authority.certificate if __certificates_uses_variables else omit }}"
     ownca_privatekey_content: "{{ __certificates_key }}"
     ownca_privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
-    # the clock of the host may be behind
+    # Allow for clock skew on the host.
     ownca_not_before: -1d
     ownca_not_after: "+{{ certificates_server.days }}d"
   register: __certificates_signed

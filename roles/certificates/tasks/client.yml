@@ -1,11 +1,10 @@
 ---
-# A certificate that programs of a machine show to servers, by certificates_server with the path of the certificate beside that of
-# the key; both are put in place here.
+# Issues and installs a client certificate for local services. certificates_server also has `certificate`, the path to install it at.
 
-- name: Certificates | Issue it
+- name: Certificates | Issue the client certificate
   ansible.builtin.import_tasks: certificate.yml
 
-- name: Certificates | Put it in place together with its key
+- name: Certificates | Install the client certificate and its key
   cistern.core.client_certificate:
     certificate: "{{ certificates_server.certificate }}"
     key: "{{ certificates_server.key }}"

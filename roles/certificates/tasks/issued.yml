@@ -1,13 +1,13 @@
 ---
-# The key of a server whose certificate somebody else has issued: beside the present one, as certificate.yml makes one. By
-# certificates_authority and certificates_server: {key, owner}.
+# Uploads the key of an externally issued certificate with the suffix .new, where certificate.yml would generate one. Input: certificates_authority
+# and certificates_server {key, owner}.
 
-- name: Certificates | Put the key beside the present one, where the certificate comes from somebody else
+- name: Certificates | Upload the key of the externally issued certificate
   ansible.builtin.copy:
     src: "{{ certificates_authority.dir }}/issued/{{ inventory_hostname }}.key"
     dest: "{{ certificates_server.key }}.new"
     owner: "{{ certificates_server.owner }}"
     group: "{{ certificates_server.owner }}"
     mode: '0600'
-  # the key would stand in it
+  # The diff would reveal the key.
   diff: false

@@ -1,5 +1,5 @@
 ---
-# What a certificate says of the names by which clients call its server.
+# The certificate's subject alternative names.
 __certificates_names: "{{ certificates_server.names | map('cistern.core.alternative_name') | list }}"
 # Whether the CA comes from variables instead of ca.crt and ca.key.
 __certificates_uses_variables: "{{ certificates_authority.certificate | default('') != '' }}"

@@ -1,5 +1,5 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# meta/argument_specs.yml documents these variables.
 
 # cistern_firewall has no default: unset and false differ on a machine that has rules.
 firewall_allow: []

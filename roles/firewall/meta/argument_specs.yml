@@ -1,12 +1,12 @@
 ---
-# The one reference of the role's variables; docs/reference/firewall.md is generated from it (`make docs`).
+# The reference for the role's variables. `make docs` generates docs/reference/firewall.md from it.
 argument_specs:
   main:
-    short_description: The ports of Redis and Citus, open for exactly their peers
+    short_description: Restrict the Redis and Citus ports to their peers
     description:
-      - A table of its own in nftables lets in whom the inventory implies, and refuses everybody else at these ports. Other
-        ports and other tables are left alone.
-      - The exporters let in the group C(monitoring) alone by their units too, whatever is written here.
+      - A dedicated nftables table allows the peers and clients in the inventory, and rejects all other connections to these ports.
+        Other ports and other tables are not affected.
+      - Independently of this role, the exporters' systemd units accept remote connections only from the group C(monitoring).
     options:
       cistern_firewall:
         description:
@@ -15,22 +15,22 @@ argument_specs:
         type: bool
       firewall_allow:
         description:
-          - Addresses and networks that reach these ports besides, such as V(198.51.100.0/24). The machine that Ansible runs on
-            needs none of them.
-          - The bus of a Redis Cluster is for its nodes alone, as it has no password.
+          - Additional addresses and networks that may connect to the protected ports, such as V(198.51.100.0/24). The Ansible
+            controller does not need to be listed.
+          - This does not apply to the Redis Cluster bus, which has no authentication and is open only to the cluster's nodes.
         type: list
         elements: str
         default: []
       firewall_addresses:
         description:
-          - Addresses from which this machine speaks to the others, where the inventory has a name for it, or others than these.
+          - Source IP addresses of this machine's outgoing connections. Set it if the inventory has only a host name, or other addresses.
         type: list
         elements: str
         default: []
       firewall_strangers:
         description:
-          - What is done where somebody is connected now whom new rules would keep out. With V(refuse) nothing is changed, and
-            the run says who. With V(drop) they stay connected, and are refused the next time.
+          - What to do if the new rules would block a client that is connected now. V(refuse) fails without changes and lists
+            the clients. V(drop) applies the rules; existing connections stay open, and new ones are rejected.
         type: str
         choices: [refuse, drop]
         default: refuse

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: firewall
   author: Cistern
-  description: The ports of Redis and Citus, open for exactly their peers
+  description: Restrict the Redis and Citus ports to their peers
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

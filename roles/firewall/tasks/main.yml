@@ -61,9 +61,9 @@
         waits: false
       when: __firewall_applied.missing != []
 
-    - name: Reconnect
+    - name: Reconnect to test SSH access with the new rules
       ansible.builtin.meta: reset_connection
 
-    - name: Confirm the rules
+    - name: Confirm the rules to cancel the automatic rollback
       ansible.builtin.command: python3 {{ __firewall_state.program }} confirm
       changed_when: false

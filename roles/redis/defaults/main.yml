@@ -1,8 +1,8 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
+# meta/argument_specs.yml documents these variables.
 # redis_password is required and has no default.
 
-# -- what the instance is
+# -- Identity and network
 redis_deployment: redis
 redis_mode: standalone
 redis_instance: ''
@@ -12,29 +12,29 @@ redis_announce_port: 0
 redis_bind: "{{ ['127.0.0.1'] + ([redis_address] if redis_mode != 'standalone' else []) }}"
 redis_initial_primary: ''
 
-# -- where its files lie
+# -- Paths
 redis_data_dir: "/var/lib/redis{{ '/' ~ redis_instance if redis_instance else '' }}"
 redis_log_file: "/var/log/redis/redis-server{{ '-' ~ redis_instance if redis_instance else '' }}.log"
 
-# -- where its packages come from
+# -- Packages
 redis_package_source: distribution
 redis_apt_repository: {}
 redis_version: ''
 redis_package_hold: false
 redis_unattended_upgrades: false
 
-# -- settings in the server's own spelling: environment, deployment, host
+# -- redis.conf settings, by increasing precedence: environment, deployment, host
 redis_config: {}
 redis_group_config: {}
 redis_host_config: {}
 redis_conf_template: ''
 
-# -- who else may log in, and what they may do; and whether others than these may stay
+# -- ACL users
 redis_default_user: true
 redis_users: []
 redis_users_policy: keep
 
-# -- TLS, and the certificates for it
+# -- TLS and certificates
 redis_tls: 'off'
 redis_tls_clients: password
 redis_tls_port: "{{ redis_port | int + 1000 }}"
@@ -46,7 +46,7 @@ redis_ca_passphrase: ''
 redis_certificate_names: []
 redis_certificate_days: 397
 
-# -- Sentinel: the monitor of the deployment, and the Sentinel of the host
+# -- Sentinel
 redis_sentinel_master_name: ''
 redis_sentinel_quorum: 0
 redis_sentinel_config: {}
@@ -59,20 +59,20 @@ redis_sentinel_log_file: /var/log/redis/redis-sentinel.log
 redis_sentinel_notification_script: ''
 redis_sentinel_reconfig_script: ''
 
-# -- Redis Cluster: copies of each slot, and where they must not stand together
+# -- Redis Cluster
 redis_cluster_replicas: 1
 redis_cluster_rebalance: true
 redis_replace: ''
 redis_zone: ''
 
-# -- how a change is made
+# -- Restarts
 redis_restart_policy: rolling
 redis_start_guard_timeout: 60
 
-# -- its backups; none
+# -- Backups (disabled by default)
 redis_backup: {}
 
-# -- the machine
+# -- Memory and kernel
 redis_memory_policy: refuse
 redis_memory_headroom: 30
 redis_kernel: true

@@ -1,36 +1,38 @@
 ---
-# The one reference of the role's variables; docs/reference/redis.md is generated from it (`make docs`).
+# The reference for the role's variables. `make docs` generates docs/reference/redis.md from it.
 argument_specs:
   main:
-    short_description: One Redis instance on an Ubuntu or Debian host
+    short_description: Install and configure Redis on Ubuntu or Debian
     description:
-      - Installs Redis, writes its configuration, and changes a running server live where the server allows it.
+      - Installs Redis and writes its configuration. Changes are applied to a running server without a restart where possible.
       - An inventory host is one instance. A second instance on the same machine is a second inventory host with the
         same C(ansible_host), its own O(redis_port) and an O(redis_instance) name.
     options:
       redis_deployment:
-        description: Name of the deployment, shared by all hosts of the group that makes it up.
+        description: Name of the deployment. Instances with the same name form one deployment.
         type: str
         default: redis
       redis_mode:
-        description: What the instances of a deployment are to each other.
+        description:
+          - Topology of the deployment. V(standalone) has independent instances, V(replication) has a primary and replicas,
+            V(sentinel) adds automatic failover for high availability, and V(cluster) is a sharded Redis Cluster.
         type: str
         choices: [standalone, replication, sentinel, cluster]
         default: standalone
       redis_address:
         description:
-          - Address at which the other hosts and the application reach the instance, and which it announces.
-          - A host name works where O(redis_bind) is given; Sentinel then resolves and announces names.
+          - Address that the instance announces, and that other hosts and applications connect to.
+          - A host name requires O(redis_bind). Sentinel then resolves and announces host names.
         type: str
         default: ansible_host
       redis_announce_port:
-        description: Port at which others reach the instance, where it is not O(redis_port). 0 is that one.
+        description: Port that other hosts connect to, if it differs from O(redis_port), as with NAT. 0 means O(redis_port).
         type: int
         default: 0
       redis_initial_primary:
         description:
-          - Inventory host that is primary on the first day. Afterwards the servers know who is, and this is not looked at.
-          - Empty is the first host of the deployment. A host that alone holds keys is primary in any case.
+          - Inventory host that becomes the primary when the deployment is created. Later runs keep the current primary.
+          - Empty means the first host of the deployment. If only one host has data, that host becomes the primary instead.
         type: str
         default: ''
       redis_instance:
@@ -45,18 +47,18 @@ argument_specs:
         type: int
         default: 6379
       redis_bind:
-        description: Addresses the instance listens on. The first one is where the toolkit connects.
+        description: Addresses the instance listens on. Cistern connects to the first one.
         type: list
         elements: str
-        default: 127.0.0.1, and redis_address where redis_mode is not standalone
+        default: 127.0.0.1, and redis_address unless redis_mode is standalone
       redis_password:
         description:
-          - Password of the C(default) user, on the server and towards other instances of the deployment.
-          - At least 16 characters, any of them; keep it in Ansible Vault.
+          - Password of the C(default) user. Replicas also use it to authenticate to the primary.
+          - At least 16 characters, without line breaks. Keep it in Ansible Vault.
         type: str
         required: true
       redis_data_dir:
-        description: Folder of the snapshot and the append-only files.
+        description: Directory of the RDB snapshot and the append-only files.
         type: path
         default: /var/lib/redis, or /var/lib/redis/NAME for a named instance
       redis_log_file:
@@ -67,8 +69,8 @@ argument_specs:
         default: /var/log/redis/redis-server.log, or /var/log/redis/redis-server-NAME.log for a named instance
       redis_package_source:
         description:
-          - Where packages come from. V(distribution) takes the host's own archive, V(redis.io) takes packages.redis.io,
-            V(repository) takes O(redis_apt_repository).
+          - Source of the Redis packages. V(distribution) uses the distribution's archive, V(redis.io) uses packages.redis.io,
+            and V(repository) uses O(redis_apt_repository).
         type: str
         choices: [distribution, redis.io, repository]
         default: distribution
@@ -88,30 +90,30 @@ argument_specs:
             type: list
             elements: str
           key:
-            description: Signing key, a file on the controller or an https address.
+            description: Signing key, as a file on the controller or an HTTPS URL.
             type: str
       redis_version:
         description:
           - Version to pin, such as V(7.0) or V(7.0.15). Directives are checked against it before a host is contacted.
-          - Empty takes what the repository offers on the first day, and leaves upgrades to the operator.
+          - Empty installs the version that the repository offers, and never upgrades it.
         type: str
         default: ''
       redis_package_hold:
-        description: Keeps the packages from being upgraded outside of a run of this role.
+        description: Whether to put the packages on hold, so that only this role upgrades them.
         type: bool
         default: false
       redis_config:
         description:
-          - Settings of the whole environment, in the server's own spelling. See
+          - redis.conf settings for the whole environment, as a dictionary of directives. See
             L(the directives,https://github.com/cistern/core/blob/main/docs/reference/redis-directives.md).
         type: dict
         default: {}
       redis_group_config:
-        description: Settings of a deployment, laid over O(redis_config).
+        description: redis.conf settings for one deployment. They override O(redis_config).
         type: dict
         default: {}
       redis_host_config:
-        description: Settings of a single host, laid over O(redis_group_config).
+        description: redis.conf settings for one host. They override O(redis_group_config).
         type: dict
         default: {}
       redis_conf_template:
@@ -129,102 +131,103 @@ argument_specs:
         type: str
         default: ''
       redis_sentinel_quorum:
-        description: How many Sentinels must find the primary gone. 0 is the majority of them.
+        description: Number of Sentinels that must agree that the primary is down. 0 means a majority.
         type: int
         default: 0
       redis_sentinel_config:
         description:
-          - Settings of the deployment's monitor, in Sentinel's own spelling, such as C(down-after-milliseconds).
-          - Laid over C(down-after-milliseconds 5000), C(failover-timeout 60000), C(parallel-syncs 1).
+          - Sentinel settings for the deployment's monitor, in sentinel.conf syntax, such as C(down-after-milliseconds).
+          - They override the defaults C(down-after-milliseconds 5000), C(failover-timeout 60000) and C(parallel-syncs 1).
         type: dict
         default: {}
       redis_users:
         description:
-          - Users beside C(default), the same on all hosts of a deployment. They are made and changed while the server runs.
-          - Write them into the group_vars of the deployment, and their passwords into the vault.
+          - ACL users in addition to C(default). They must be the same on all hosts of a deployment, and changes need no restart.
+          - Define them in the deployment's group_vars, and keep their passwords in Ansible Vault.
         type: list
         elements: dict
         default: []
         options:
           name:
-            description: As whom an application logs in.
+            description: User name.
             type: str
             required: true
           rules:
-            description: What the user may do, in the server's own spelling, such as C(~cart:* +@read +@write -@dangerous).
+            description: Permissions in ACL syntax, such as C(~cart:* +@read +@write -@dangerous).
             type: str
             default: ''
           cache:
-            description: Whether it may also do what an application needs with the key families of the cache, and with no other keys.
+            description: Whether to also grant the commands that a cache client needs, restricted to the cache key families.
             type: bool
             default: false
           password:
             description: >-
-              Its password, of at least 16 characters. The servers have its digest alone. With O(redis_tls_clients=certificate) it may have none.
+              Password of at least 16 characters. Servers store only its hash. Optional with O(redis_tls_clients=certificate).
             type: str
           former_password:
             description: >-
-              Taken, too, as long as it stands here, for an application that needs days to change to the new one. C(playbooks/redis_rotate.yml)
-              needs none.
+              A previous password that is also accepted while it is set, for applications that need days to switch.
+              C(playbooks/redis_rotate.yml) does not need it.
             type: str
           state:
-            description: V(absent) takes the user away and ends its connections.
+            description: V(absent) removes the user and closes its connections.
             type: str
             choices: [present, absent]
             default: present
       redis_unattended_upgrades:
         description:
-          - Whether C(unattended-upgrades) and C(needrestart) may restart Redis. Without it, an upgrade waits for an operator, as the doctor
-            tells.
+          - Whether C(unattended-upgrades) and C(needrestart) may upgrade and restart Redis. If false, upgrades are manual, and
+            C(playbooks/doctor.yml) reports pending ones.
         type: bool
         default: false
       redis_default_user:
         description:
-          - Whether the user C(default) may log in, who may do everything. Without it, applications log in as O(redis_users), replicas and
-            Sentinels as users of their own with the least that they need, and the toolkit as C(cistern-admin) with O(redis_password).
-          - It is not switched off while a client is logged in so.
+          - Whether to enable the C(default) user, which has all permissions. If false, applications connect as O(redis_users), replicas and
+            Sentinels use dedicated least-privilege users, and Cistern connects as C(cistern-admin) with O(redis_password).
+          - The role refuses to disable it while a client is connected as C(default).
         type: bool
         default: true
       redis_users_policy:
         description:
-          - What happens to users that neither O(redis_users) nor the toolkit has. V(exact) takes them away.
+          - What to do with ACL users that are neither in O(redis_users) nor Cistern's own. V(keep) leaves them, and V(exact) removes them.
         type: str
         choices: [keep, exact]
         default: keep
       redis_tls:
         description:
-          - How clients and servers speak to each other. With V(both), the instances speak TLS at O(redis_tls_port) beside plain
-            text. With V(required), replicas, Sentinels and the bus of a cluster speak it too, and no plain port is left.
-          - A deployment that runs is brought there step by step, one a run, and clients are served all the while; the run says where
-            it stands. It is taken back in the same way.
+          - TLS mode. With V(both), the instances accept TLS on O(redis_tls_port) in addition to plaintext. With V(required),
+            replication, Sentinels and the cluster bus also use TLS, and the plain port is closed.
+          - A running deployment moves to the new mode without downtime, one step per run. Each run reports whether another is
+            needed. Disabling TLS works the same way.
         type: str
         choices: ['off', both, required]
         default: 'off'
       redis_tls_clients:
         description:
-          - What clients show that come by TLS. With V(both), a password and a certificate of the CA of the deployment, which the programs of
-            its machines and the hosts of C(app) get. Who has none is served until each machine has one, and refused after the next run.
-          - With V(certificate), which needs Redis 8.6, the certificate is a login, too, as the user of O(redis_users) whose name it has. One
-            without a password can log in by nothing else.
+          - How TLS clients authenticate. V(password) requires only a password.
+          - V(both) is mutual TLS (mTLS). It requires a password and a client certificate from the deployment's CA. Cistern issues these to
+            its local services and to the group C(app). Certificates are optional until every machine has one, and mandatory after the next run.
+          - V(certificate) is mTLS in which the certificate also authenticates the user of O(redis_users) in its common name. It requires
+            Redis 8.6. A user without a password can then authenticate only by certificate.
         type: str
         choices: [password, both, certificate]
         default: password
       redis_tls_port:
-        description: TCP port that speaks TLS; 1000 more than O(redis_port) unless you write one.
+        description: TCP port for TLS. The default is O(redis_port) plus 1000.
         type: int
       redis_sentinel_tls_port:
-        description: TCP port of the Sentinel with O(redis_tls=required); 1000 more than O(redis_sentinel_port) unless you write one.
+        description: TCP port of the Sentinel with O(redis_tls=required). The default is O(redis_sentinel_port) plus 1000.
         type: int
       redis_ca_dir:
         description:
-          - Folder on the controller with the CA of the deployment, C(ca.crt) and C(ca.key). It is made where it is missing; put your own
-            there before the first run to use it. Other certificates in C(trusted/) are trusted too, and C(issued/) has those of hosts
-            that somebody else has issued.
-          - Keep it where all who run this inventory reach it, and nobody else. Who has a certificate of this CA can be taken for a
-            server of the deployment.
+          - Directory on the controller with the deployment's CA, C(ca.crt) and C(ca.key). A CA is created if there is none; to use your own,
+            put it there before the first run. C(trusted/) contains additional trusted CAs, and C(issued/) contains externally issued
+            host certificates.
+          - Make it accessible to all operators of this inventory and to no one else. Any holder of a certificate from this CA can
+            impersonate a server of the deployment.
           - A CA at the previous default, C(pki/redis/<deployment>), remains in use.
         type: path
-        default: .cistern-pki/redis/ and redis_deployment below the folder of the inventory
+        default: .cistern-pki/redis/DEPLOYMENT in the inventory directory
       redis_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
@@ -238,22 +241,22 @@ argument_specs:
         type: str
         default: ''
       redis_ca_passphrase:
-        description: Passphrase of C(ca.key) or O(redis_ca_key). Empty is none.
+        description: Passphrase of C(ca.key) or O(redis_ca_key). Empty if the key has none.
         type: str
         default: ''
       redis_certificate_names:
-        description: More names or addresses under which clients connect that verify the certificate of the instance.
+        description: Additional host names and IP addresses (subject alternative names) for the instance's certificate.
         type: list
         elements: str
         default: []
       redis_certificate_days:
-        description: How long a certificate is valid. A run makes a new one 30 days before it ends.
+        description: Validity of new certificates in days. A run renews a certificate that expires within 30 days.
         type: int
         default: 397
       redis_sentinel_deployments:
         description:
-          - Deployments that a host of the group C(redis_sentinel) watches.
-          - Empty are those on its own machine; where there is none, all with O(redis_mode=sentinel).
+          - Deployments that a host of the group C(redis_sentinel) monitors.
+          - Empty means the deployments on its own machine or, if there are none, all deployments with O(redis_mode=sentinel).
         type: list
         elements: str
         default: []
@@ -262,7 +265,7 @@ argument_specs:
         type: int
         default: 26379
       redis_sentinel_announce_port:
-        description: Port at which others reach the Sentinel, where it is not O(redis_sentinel_port). 0 is that one.
+        description: Port that other hosts connect to, if it differs from O(redis_sentinel_port). 0 means O(redis_sentinel_port).
         type: int
         default: 0
       redis_sentinel_bind:
@@ -272,9 +275,9 @@ argument_specs:
         default: 127.0.0.1 and redis_address
       redis_sentinel_password:
         description:
-          - Password of the Sentinels, towards clients and each other; the same on all Sentinels of a deployment.
-          - Without blanks and quotes, since Sentinel writes it into its file unquoted; so is O(redis_password) under
-            Sentinel.
+          - Password that the Sentinels require from clients and from each other. It must be the same on all Sentinels of a deployment.
+          - It must not contain spaces or quotes, because Sentinel saves it unquoted. The same applies to O(redis_password) in
+            Sentinel mode.
         type: str
         default: redis_password
       redis_sentinel_log_file:
@@ -283,44 +286,43 @@ argument_specs:
         default: /var/log/redis/redis-sentinel.log
       redis_sentinel_notification_script:
         description:
-          - A script on the controller that Sentinel runs for each event of level warning, with its type and description.
-          - Empty is none.
+          - Path on the controller of a script that is installed as Sentinel's C(notification-script). Sentinel runs it for each
+            warning-level event, with the event's type and description. Empty disables it.
         type: str
         default: ''
       redis_sentinel_reconfig_script:
         description:
-          - A script on the controller that Sentinel runs when a primary changes. Its arguments are the deployment, the role
-            of this Sentinel, the state, and address and port of the old and the new primary.
-          - Empty is none.
+          - Path on the controller of a script that is installed as Sentinel's C(client-reconfig-script). Empty disables it.
+          - Sentinel runs it after a failover. Its arguments are the master name, the role of this Sentinel, the state, and the
+            address and port of the old and the new primary.
         type: str
         default: ''
       redis_cluster_replicas:
         description:
-          - Replicas of each primary of a cluster. How many primaries there are follows from the hosts; six with 1 make three.
+          - Number of replicas per primary in a cluster. It determines the number of primaries; six hosts with V(1) give three.
         type: int
         default: 1
       redis_cluster_rebalance:
         description:
-          - Whether new primaries of a cluster get slots within the run that adds them, and surplus ones give theirs up. Clients
-            go on working meanwhile.
+          - Whether a run automatically moves slots to new primaries and away from surplus ones. The cluster stays available meanwhile.
         type: bool
         default: true
       redis_replace:
         description:
-          - On a new host of a cluster, the host of its group whose place it takes, because that one is gone. What it served goes
-            to others, and all nodes forget it. Take its line out of the inventory afterwards, and this one, too. For one that
-            still runs, add the new host and take the old one away by C(playbooks/redis_remove.yml).
+          - Set this on a new cluster host to the name of the lost host that it replaces. The lost host's slots are reassigned, and
+            all nodes forget it. Afterwards remove the lost host and this variable from the inventory.
+          - To replace a host that is still running, add the new host and remove the old one with C(playbooks/redis_remove.yml).
         type: str
         default: ''
       redis_zone:
         description:
-          - Where the machine stands, such as a rack or an availability zone. Where hosts of a cluster say it, a primary and its
-            replicas are in different ones.
+          - Failure domain of the machine, such as a rack or an availability zone. A cluster places a primary and its replicas in
+            different zones.
         type: str
         default: ''
       redis_restart_policy:
         description:
-          - What happens when a change needs a restart. V(rolling) restarts, V(report) lists what waits for a restart.
+          - What to do if a change requires a restart. V(rolling) performs a rolling restart, and V(report) only lists the pending changes.
         type: str
         choices: [rolling, report]
         default: rolling
@@ -331,75 +333,76 @@ argument_specs:
         default: 60
       redis_backup:
         description:
-          - Backups of the deployment, by restic, from the replica that has the turn. Empty is none.
-          - Write it into the group_vars of the deployment; each deployment has a repository of its own.
+          - Scheduled backups of the deployment with restic, taken from an elected replica. Empty disables backups.
+          - Set it in the deployment's group_vars. Each deployment needs its own repository.
         type: dict
         default: {}
         options:
           repository:
             description:
-              - Where they go, as restic names it, such as C(sftp:backup@vault.example.net:/srv/cache),
+              - The restic repository, such as C(sftp:backup@vault.example.net:/srv/cache),
                 C(s3:https://s3.example.net/cistern/cache), C(rest:https://user:password@vault.example.net/cache/) or a path.
             type: str
           password:
-            description: Password of the repository, without which no backup can be read; keep it in Ansible Vault and elsewhere.
+            description: Password of the repository. Backups are unreadable without it, so keep it in Ansible Vault and in a second place.
             type: str
           environment:
-            description: What the carrier needs, as restic names it, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY).
+            description: Environment variables for the restic backend, such as C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY).
             type: dict
             default: {}
           ssh_key:
-            description: The private key for C(sftp:), as text.
+            description: Content of the private SSH key for an C(sftp:) repository.
             type: str
             default: ''
           known_hosts:
-            description: The public keys of the server of C(sftp:), as lines of C(known_hosts).
+            description: Host keys of the C(sftp:) server, in C(known_hosts) format.
             type: str
             default: ''
           schedule:
-            description: When one is taken, as C(OnCalendar) of systemd.
+            description: Backup schedule, as a systemd C(OnCalendar) expression.
             type: str
             default: hourly
           keep:
-            description: How many are kept, as C(--keep-*) of restic. The one that was verified last is always kept.
+            description: Retention policy, as in restic's C(--keep-*) options. The most recently verified backup is always kept.
             type: dict
             default: {hourly: 24, daily: 14, weekly: 8}
             options:
-              last: {description: The newest ones., type: int, default: 0}
-              hourly: {description: One an hour., type: int, default: 0}
-              daily: {description: One a day., type: int, default: 0}
-              weekly: {description: One a week., type: int, default: 0}
-              monthly: {description: One a month., type: int, default: 0}
-              yearly: {description: One a year., type: int, default: 0}
+              last: {description: Number of most recent backups to keep., type: int, default: 0}
+              hourly: {description: Number of hourly backups to keep., type: int, default: 0}
+              daily: {description: Number of daily backups to keep., type: int, default: 0}
+              weekly: {description: Number of weekly backups to keep., type: int, default: 0}
+              monthly: {description: Number of monthly backups to keep., type: int, default: 0}
+              yearly: {description: Number of yearly backups to keep., type: int, default: 0}
           verify:
-            description: When the newest one is restored into a server of its own and compared, as C(OnCalendar). Empty is never.
+            description: Schedule (C(OnCalendar)) for verifying the newest backup by restoring it into a temporary server. Empty disables it.
             type: str
             default: weekly
       redis_memory_policy:
         description:
-          - What happens when the instances of a machine could need more memory than it has.
+          - What to do if the instances of a machine could need more memory than it has. V(refuse) fails the run, and V(warn) continues.
+          - This is not the eviction policy. Set C(maxmemory-policy) in O(redis_config) for that.
         type: str
         choices: [refuse, warn]
         default: refuse
       redis_memory_headroom:
-        description: Memory needed beyond C(maxmemory) for the copy while a snapshot is written and for client buffers, in percent of it.
+        description: Memory to allow for copy-on-write during snapshots and for client buffers, as a percentage of C(maxmemory).
         type: int
         default: 30
       redis_kernel:
         description:
           - Sets C(vm.overcommit_memory), C(net.core.somaxconn) and transparent huge pages, now and at boot.
-          - In a container the kernel is the machine's; what differs is reported there.
+          - A container cannot change these settings, so the role only reports differences there.
         type: bool
         default: true
       redis_oom_score_adjust:
-        description: The unit's C(OOMScoreAdjust), from -1000 (never killed) to 1000 (killed first). Left out in a container.
+        description: The unit's C(OOMScoreAdjust), from -1000 (never killed) to 1000 (killed first). It is not set in a container.
         type: int
         default: -500
   rolling_restart:
-    short_description: A rolling restart of a deployment
+    short_description: Perform a rolling restart of a deployment
     description:
-      - Restarts its replicas one at a time, each only while all others are in line, then hands the part of the primary over,
-        then restarts the former primary.
+      - Restarts the replicas one at a time, each only while all others are in sync. Then performs a switchover and restarts the
+        previous primary.
       - Used by C(playbooks/redis_restart.yml).
     options:
       redis_restart:
@@ -407,19 +410,19 @@ argument_specs:
         type: str
         required: true
   backup:
-    short_description: Backups of a deployment
+    short_description: Configure backups, or take one now
     description:
-      - Installs what takes and verifies the backups that C(redis_backup) declares, and takes one at once where asked.
+      - Installs the jobs that take and verify the backups defined in C(redis_backup), and optionally takes a backup now.
       - Used by C(playbooks/redis_backup.yml).
     options:
       redis_backup_now:
-        description: The deployment of which one is taken at once. Empty is none.
+        description: The deployment to back up now. If it is not set, no backup is taken.
         type: str
         default: ''
   restore:
-    short_description: Restore a backup into a deployment that runs
+    short_description: Restore a backup into a running deployment
     description:
-      - Loads a backup into the primary, with its replicas, after the present data was saved.
+      - Saves the current data, then loads a backup into the primary, from which it is replicated.
       - Used by C(playbooks/redis_restore.yml).
     options:
       redis_restore:
@@ -428,41 +431,41 @@ argument_specs:
         required: true
       redis_restore_from:
         description:
-          - V(latest), the id of a backup, or a time in UTC such as V(2026-11-28 20:15), which means the newest one up to it.
-          - Empty lists what there is.
+          - The recovery point. Use V(latest), a backup ID, or a UTC time such as V(2026-11-28 20:15) for the newest backup up to that time.
+          - Empty lists the available backups.
         type: str
         default: ''
       redis_restore_source:
-        description: The deployment whose backup it is, where it is another one.
+        description: The deployment whose backups to use, if it is not the one being restored.
         type: str
         default: ''
       redis_restore_backup:
         description:
-          - The C(redis_backup) of a deployment of another environment, whose backup it is; O(redis_restore_source) is its name
-            there.
+          - To restore from another environment, the C(redis_backup) settings of the source deployment. Set O(redis_restore_source)
+            to its name in that environment.
         type: dict
         default: {}
       redis_restore_families:
-        description: Key families that alone are restored, divided by commas; with a hyphen in front, that are left out. Empty is all.
+        description: Comma-separated key families to restore. A leading hyphen excludes a family. Empty restores all keys.
         type: str
         default: ''
   certificates:
-    short_description: New keys and certificates of a deployment
+    short_description: Rotate the keys and certificates of a deployment
     description:
-      - Used by C(playbooks/redis.yml), for one run.
+      - Used by C(playbooks/redis.yml). Pass the variable with C(-e), so that it applies to one run.
     options:
       redis_rotate_certificates:
-        description: The deployment whose servers get new keys and certificates in this run, though the present ones are good.
+        description: The deployment whose servers get new keys and certificates in this run, even if the current ones are valid.
         type: str
         default: ''
   drill:
-    short_description: How long a recovery takes
+    short_description: Test a restore and measure the recovery time
     description:
-      - Restores the newest backup of a deployment into another one that is there for that alone.
+      - Restores the newest backup of a deployment into a scratch deployment.
       - Used by C(playbooks/redis_drill.yml).
     options:
       redis_drill:
-        description: The deployment to restore into; its hosts are of the group C(redis_drill).
+        description: The scratch deployment to restore into. Its hosts must be in the group C(redis_drill).
         type: str
         required: true
       redis_drill_source:
@@ -470,7 +473,7 @@ argument_specs:
         type: str
         required: true
   failover:
-    short_description: A planned switchover of a deployment
+    short_description: Perform a planned switchover
     description:
       - Makes a replica the primary without losing an acknowledged write.
       - Used by C(playbooks/redis_failover.yml).
@@ -480,63 +483,63 @@ argument_specs:
         type: str
         required: true
       redis_failover_to:
-        description: The inventory host that becomes primary. Empty is the best replica; a cluster needs to be told.
+        description: The inventory host to promote. Empty selects the best replica. Required for a cluster.
         type: str
         default: ''
   audit:
-    short_description: Who may do what
+    short_description: Audit ACL users and their permissions
     description:
-      - Users, refusals and commands of each instance. Used by C(playbooks/redis_audit.yml).
+      - Reports the users, denied requests and commands in use of each instance. Used by C(playbooks/redis_audit.yml).
     options:
       redis_audit_json:
-        description: Path on the controller of a JSON document with all that was found. Empty writes none.
+        description: Path on the controller for the full report as JSON. If it is empty, no file is written.
         type: str
         default: ''
   rotate:
-    short_description: Other passwords for a deployment
+    short_description: Start a password rotation
     description:
-      - Each server takes the passwords of the inventory beside those that it has, until clients have had the time to change.
+      - Each server accepts the new passwords from the inventory in addition to the old ones, until clients have had time to switch.
       - Used by C(playbooks/redis_rotate.yml).
     options:
       redis_rotate:
-        description: The deployment, with new passwords in the inventory.
+        description: The deployment whose passwords to rotate. Set the new passwords in the inventory first.
         type: str
         required: true
   rotated:
-    short_description: The end of a rotation
+    short_description: Wait for the grace period of a password rotation
     description:
-      - Waits for clients that may have an old password.
+      - Waits for clients that may still use an old password.
       - Used by C(playbooks/redis_rotate.yml).
     options:
       redis_rotate_seconds:
         description: >-
-          For how long the old passwords are accepted after the applications got the new ones. Unless you write it, it ends earlier where each of
-          them was restarted by C(app_env_restart), and no connection is left from before.
+          Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. If it is not
+          set, the period ends early once C(app_env_restart) has restarted every application and all old connections have closed.
         type: int
         default: 300
   rebalance:
-    short_description: Even out what the primaries of a cluster hold
+    short_description: Rebalance a Redis Cluster
     description:
-      - Moves slots while clients work, and says how far that is.
+      - Moves slots between primaries without downtime, and reports its progress.
       - Used by C(playbooks/redis_rebalance.yml).
     options:
       redis_rebalance:
-        description: The deployment, a cluster.
+        description: The cluster deployment to rebalance.
         type: str
         required: true
       redis_rebalance_by:
-        description: What is evened out.
+        description: The quantity to balance across the primaries.
         type: str
         choices: [slots, keys, memory]
         default: slots
       redis_rebalance_stop:
-        description: Ends the run that moves slots instead. Slots that have moved stay where they are.
+        description: Stops a running rebalance instead of starting one. Slots that have already moved are not moved back.
         type: bool
         default: false
   remove:
-    short_description: Take an instance out of its deployment
+    short_description: Remove an instance or a deployment
     description:
-      - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. A cluster is emptied of it first.
+      - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. In a cluster, its slots are moved first.
       - Used by C(playbooks/redis_remove.yml).
     options:
       redis_remove:
@@ -545,6 +548,6 @@ argument_specs:
         type: str
         required: true
       redis_remove_data:
-        description: Whether its data is deleted too.
+        description: Whether to delete its data too.
         type: bool
         default: false

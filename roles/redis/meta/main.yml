@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: redis
   author: Cistern
-  description: One Redis instance on an Ubuntu or Debian host
+  description: Install and configure Redis on Ubuntu or Debian
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

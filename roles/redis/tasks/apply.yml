@@ -2,7 +2,7 @@
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
 
-# A new member must be allowed in before it connects to its peers.
+# The firewall must allow a new member before it connects to its peers.
 - name: Apply the firewall rules
   ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [redis]}}
   when: __redis_observed.due.firewall | default(false) or __redis_observed.due.firewall_left | default(false)

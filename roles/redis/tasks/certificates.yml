@@ -25,7 +25,7 @@
     certificates_server: "{{ __redis_tls.server }}"
   when: __redis_tls.reason != '' and __redis_tls.server.issued and not ansible_check_mode
 
-- name: Issue the client certificate of the programs on the machine
+- name: Issue the client certificate for local services
   ansible.builtin.include_role: {name: certificates, tasks_from: client, rolespec_validate: false}
   vars:
     certificates_authority: "{{ __redis_tls.authority }}"

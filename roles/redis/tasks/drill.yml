@@ -1,5 +1,5 @@
 ---
-# The verb of playbooks/redis_drill.yml: a restore into a deployment that is there for that alone.
+# The entry point of playbooks/redis_drill.yml: restores a backup into a scratch deployment.
 
 - name: Validate the request
   ansible.builtin.assert:
@@ -13,10 +13,10 @@
 - name: Restore the newest backup
   ansible.builtin.import_tasks: restore.yml
 
-- name: Report how long it took
+- name: Report the restore duration
   ansible.builtin.debug:
     msg: >-
       [RESTORE_TEST_SUCCEEDED] Backup {{ __redis_restored.snapshot.id }} of {{ redis_drill_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
-      {{ __redis_restored.snapshot.bytes | human_readable }}) serves in {{ redis_drill }} after {{ __redis_restored.seconds }} s
+      {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ redis_drill }} in {{ __redis_restored.seconds }} s
   when: __redis_restored.seconds is defined and not ansible_check_mode
   tags: [redis, redis_drill]

@@ -1,5 +1,5 @@
 ---
-# One exchange with one host of the deployment, which reaches all others. A wrong request ends before any host is touched.
+# The entry point of playbooks/redis_failover.yml. One host performs the switchover. An invalid request fails before any change.
 
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml
@@ -9,7 +9,7 @@
   vars:
     __redis_lock_targets: ["{{ redis_failover | default('') }}"]
 
-- name: Make another instance primary
+- name: Switch over to a replica
   cistern.core.redis_failover:
     deployments: "{{ __redis_check.deployments }}"
     deployment: "{{ redis_failover | default('') }}"

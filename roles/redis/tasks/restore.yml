@@ -1,6 +1,5 @@
 ---
-# The verb of playbooks/redis_restore.yml: each instance of the deployment is asked at once, and the primary among them is
-# restored into.
+# The entry point of playbooks/redis_restore.yml. The module runs on every instance of the deployment, and the primary restores the backup.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
@@ -23,7 +22,7 @@
     __redis_lock_targets: ["{{ redis_restore }}"]
   when: redis_restore_from | default('', true) != ''
 
-- name: Leave where the host is of another deployment
+- name: Skip hosts of other deployments
   ansible.builtin.meta: end_role
   when: redis_deployment != redis_restore
   tags: [redis, redis_restore]
@@ -36,7 +35,7 @@
   when: redis_restore_from | default('', true) == '' or __redis_restore.is_per_member
   tags: [redis, redis_restore]
 
-- name: Collect the listings of all members
+- name: Collect the backup lists of all members
   ansible.builtin.set_fact:
     __redis_restore_listings: "{{ __redis_restore.listings }}"
   tags: [redis, redis_restore]

@@ -1,7 +1,7 @@
 ---
 # Copies the selected backup from the member that has it to the primary, through the controller.
 
-- name: Note the backup units of each member
+- name: Record the backup units of each member
   ansible.builtin.set_fact:
     __redis_transfer_job: {unit: "{{ __redis_backup.unit }}", state: "{{ __redis_backup.state }}"}
 
@@ -17,7 +17,7 @@
     # Ansible evaluates delegate_to even on the hosts that skip the block.
     __redis_transfer: "{{ __redis_restored.transfer | default({'host': inventory_hostname}) }}"
   block:
-    # A file of the login user lets fetch stream it. With become, fetch would hold it in memory.
+    # The login user owns the file so that fetch can stream it. With become, fetch would hold it in memory.
     - name: Create a temporary file on the member that has the backup
       ansible.builtin.tempfile:
         path: /var/tmp

@@ -1,7 +1,7 @@
 ---
-# The verb of playbooks/redis_restart.yml: every instance of the deployment named in redis_restart.
+# The entry point of playbooks/redis_restart.yml: restarts every instance of the deployment in redis_restart.
 
-- name: Check the inventory, then the machines
+- name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml
   vars:
     __redis_validate_target: redis_restart

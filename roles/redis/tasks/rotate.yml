@@ -6,7 +6,7 @@
   ansible.builtin.import_tasks: observe.yml
   tags: [always]
 
-# playbooks/redis.yml would issue it, but would also remove the old passwords.
+# playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
 - name: Refuse if a Sentinel needs a certificate
   ansible.builtin.assert:
     that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
@@ -62,10 +62,10 @@
   ansible.builtin.assert:
     that: __redis_rotation.has_changes
     fail_msg: >-
-      {{ '[REDIS_ROTATION_SERVERS_SKIPPED] --tags: leaves out the servers, which have to accept a new password before the applications get it; leave it out.'
+      {{ '[REDIS_ROTATION_SERVERS_SKIPPED] --tags: skips the servers, which must accept a new password before the applications get it. Remove --tags.'
          if __redis_rotated is undefined else
          '[REDIS_ROTATION_PASSWORD_UNCHANGED] redis_rotate: ' ~ redis_rotate
-         ~ ' has the passwords of the inventory already, and no other ones; write a new one into its vault first.' }}
+         ~ ' already accepts only the passwords in the inventory. Set a new password in the vault first.' }}
       No password was changed.
     quiet: true
   run_once: true

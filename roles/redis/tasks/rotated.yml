@@ -2,7 +2,7 @@
 # The second part of playbooks/redis_rotate.yml: waits until the grace period ends. If every application was restarted and
 # redis_rotate_seconds is unset, it waits only until the old connections have closed.
 
-- name: Keep the old passwords while an application may have one
+- name: Fail if an application may still have an old password
   ansible.builtin.assert:
     that: __redis_rotation.unreached_applications == []
     fail_msg: >-
@@ -14,11 +14,11 @@
   when: __redis_rotation_has_clients
   tags: [always]
 
-- name: Report for how long the old passwords are accepted
+- name: Report the grace period for the old passwords
   ansible.builtin.debug:
     msg: >-
-      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for {{ __redis_rotation.grace_seconds }} s more,
-      {{ 'as redis_rotate_seconds says' if __redis_rotation.is_timed else 'since not every application was restarted by app_env_restart' }}.
+      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ __redis_rotation.grace_seconds }} s,
+      {{ 'as set by redis_rotate_seconds' if __redis_rotation.is_timed else 'because app_env_restart did not restart every application' }}.
   run_once: true
   when: __redis_rotation_has_clients and not __redis_rotation.has_restarted_applications
   tags: [redis, redis_rotate]

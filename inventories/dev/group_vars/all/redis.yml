@@ -1,5 +1,5 @@
 ---
-# What differs from the baseline in all of development (redis_config), in the server's own spelling.
+# redis_config overrides the baseline for the whole development environment, in redis.conf syntax.
 # Replace this password: runs refuse it. Staging and production keep their passwords in a vault.
 redis_password: development-password-only
 redis_config:

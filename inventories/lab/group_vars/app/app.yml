@@ -1,5 +1,5 @@
 ---
-# The example application, examples/chat. Its key is a throw-away, as the passwords of the lab are.
+# The example application, examples/chat. Its session key is a throwaway, like the lab's passwords.
 app_example: true
 app_env_deployment: cache
 app_env_owner: chat

@@ -1,6 +1,6 @@
 ---
-# Who is primary on the first day is the first host; afterwards the servers know.
+# The first host is the initial primary. After that, Sentinel decides.
 redis_deployment: cache
 redis_mode: sentinel
-# Sentinel cannot keep a password with blanks or quotes.
+# Sentinel cannot store a password that contains spaces or quotes.
 redis_password: 'lab-only#1\für$dich{}'

@@ -8,12 +8,12 @@ citus_apt_repository:
   key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
 citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-lab"
 
-# A throw-away password with blanks, quotes and letters beyond ASCII, so that everything shows that it can handle one.
+# A throwaway password with spaces, quotes and non-ASCII letters to test quoting.
 citus_password: 'lab "only" #2 \ it''s für dich'
-# this machine reaches the hosts from the first address of their network
+# The controller connects from the first address of the lab network.
 citus_clients: [10.213.1.0/24]
 
-# the tables of chat.sql in this inventory, which stands for a migration of the application
+# The tables are created by chat.sql in this inventory, which takes the place of the application's migrations.
 citus_tables:
   countries: {type: reference}
   users: {column: user_id, shard_count: 8}

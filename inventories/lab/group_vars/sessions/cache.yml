@@ -1,3 +1,3 @@
 ---
-# Sessions are no cache: no key families, no times to live in the application's .env.
+# Sessions are not a cache, so they have no key families and no TTLs in the application's .env.
 cache_families: null

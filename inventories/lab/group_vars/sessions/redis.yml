@@ -1,5 +1,5 @@
 ---
-# A second instance on a machine of the cache. Sessions outlive a restart: AOF, and no key is evicted.
+# A second instance on one of the cache machines. Sessions must survive a restart, so AOF is on and eviction is off.
 redis_deployment: sessions
 redis_instance: sessions
 redis_port: 6380

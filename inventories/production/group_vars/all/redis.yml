@@ -1,5 +1,5 @@
 ---
-# What differs from the baseline in all of production, in the server's own spelling.
+# redis_config overrides the baseline for all of production, in redis.conf syntax.
 redis_password: "{{ vault_redis_password }}"
 redis_package_hold: true
 redis_config:

@@ -1,5 +1,5 @@
 ---
-# The application's .env, written by playbooks/app_env.yml. app_env is laid over the baseline of the role app_env.
+# The application's .env, written by playbooks/app_env.yml. app_env overrides the role's default entries.
 app_env_deployment: cache
 app_env_owner: chat
 app_env_group: chat

@@ -1,5 +1,5 @@
 ---
-# The cache: big, and gone without harm; RDB points stay as in the baseline.
+# A large cache whose data may be lost. It keeps the baseline's RDB save points.
 redis_deployment: cache
 redis_mode: sentinel
 redis_group_config:

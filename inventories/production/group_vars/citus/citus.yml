@@ -1,6 +1,6 @@
 ---
-# PostgreSQL 17 from apt.postgresql.org and Citus from repos.citusdata.com, as in the role's defaults, pinned here: another version
-# is written here first, and brought by playbooks/citus_upgrade.yml.
+# PostgreSQL 17 from apt.postgresql.org and Citus from repos.citusdata.com. These are the role's defaults, pinned here. To upgrade, change the version
+# here and run playbooks/citus_upgrade.yml.
 postgresql_version: "17"
 citus_version: "13.2"
 citus_password: "{{ vault_citus_password }}"

@@ -1,5 +1,5 @@
 ---
-# Who is told of an alert, in Alertmanager's own spelling. A password of the mail server would stand in group_vars/all/vault.yml.
+# Alert receivers, in Alertmanager syntax. Keep the mail server's password, if any, in group_vars/all/vault.yml.
 monitoring_retention: 90d
 monitoring_receivers:
   - name: operators

@@ -1,5 +1,5 @@
 ---
-# Sessions outlive a restart to the last second: AOF, and no key is evicted.
+# A crash may lose at most one second of sessions, so AOF is on and eviction is off.
 redis_deployment: sessions
 redis_mode: sentinel
 redis_instance: sessions

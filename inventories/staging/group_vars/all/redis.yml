@@ -1,5 +1,5 @@
 ---
-# What differs from the baseline in all of staging, in the server's own spelling.
+# redis_config overrides the baseline for all of staging, in redis.conf syntax.
 redis_password: "{{ vault_redis_password }}"
 redis_config:
   latency-monitor-threshold: 100

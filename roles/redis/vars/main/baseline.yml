@@ -1,5 +1,5 @@
 ---
-# What the guide says of a server and of a Sentinel; what the inventory says is laid over it.
+# Default settings for Redis and Sentinel, from the Redis setup guide. The inventory overrides them.
 
 __redis_baseline:
   timeout: 300
@@ -8,29 +8,29 @@ __redis_baseline:
   save: [900 1, 300 10, 60 10000]
   loglevel: notice
   protected-mode: true
-  # milliseconds: what holds a server up for longer is remembered, which costs nothing where nothing does
+  # Record latency spikes above this many milliseconds. This costs nothing if there are none.
   latency-monitor-threshold: 100
-# A replicated server keeps enough of its stream for a replica that restarts. Under Sentinel a primary that has been cut
-# off takes no more writes after 10 seconds without a replica: that is what it may lose at most.
+# The backlog lets a restarted replica resynchronize partially. With Sentinel, an isolated primary rejects writes after 10 seconds without a replica,
+# which bounds the data loss in a split brain.
 __redis_mode_baseline:
   standalone: {}
   replication: {repl-backlog-size: 16mb}
   sentinel: {repl-backlog-size: 16mb, min-replicas-to-write: 1, min-replicas-max-lag: 10}
-  # a shard that is lost is a part of a cache, and no reason to stop the rest; a primary has hardly ever two replicas to wait
-  # for; and what a replica has from its last copy must not come back after a start without persistence
+  # A cache keeps serving the other slots if a shard is lost. A diskless sync starts at once, because a primary rarely has a second replica to wait
+  # for. Without persistence, a replica must not load the RDB file of its last sync at startup.
   cluster:
     repl-backlog-size: 16mb
     repl-diskless-sync-delay: 0
     rdb-del-sync-files: true
     cluster-node-timeout: 5000
-    # a lost primary is noticed when a question to it has stayed without an answer for that long: the server asks every 2.5 s,
-    # and what it found is told the others with the next question. Redis 7.2 and later can ask more often
+    # Failure detection starts with an unanswered ping, and the result spreads with the next ping. By default these are 2.5 s apart. Redis 7.2 and
+    # later can ping more often.
     cluster-ping-interval: 250
     cluster-require-full-coverage: false
-    # what Redis 8.0 makes of any other number, which would differ for ever
+    # Redis 8.0 forces this to 1 in a cluster, so any other value would be reported as drift on every run.
     databases: 1
 
-# -- a monitor: how fast a failure is noticed and answered; redis_sentinel_config is laid over it
+# Failure detection and failover settings of a Sentinel monitor. redis_sentinel_config overrides them.
 __redis_monitor_baseline:
   down-after-milliseconds: 5000
   failover-timeout: 60000

@@ -1,11 +1,11 @@
-"""Let exactly the peers reach the ports of a machine's servers. cistern-firewall.service runs it.
+"""Manage the nftables rules that restrict server ports to their peers. cistern-firewall.service runs this script.
 
-firewall.py check refuse RULES   whether rules are sound, and refuse nobody who is connected now; with drop they may
-firewall.py load                 load them; those that nobody has confirmed after a minute are undone
-firewall.py confirm              keep them: who loaded them still reaches the machine
-firewall.py undo                 go back to those that were confirmed last
-firewall.py clear                take them away
-firewall.py intact               whether they are there as they were loaded, and confirmed
+firewall.py check POLICY RULES   validate RULES; with the policy "refuse", fail if they would block a connected client
+firewall.py load                 load the rules; they are rolled back unless confirmed within a minute
+firewall.py confirm              keep the rules, because the controller can still connect
+firewall.py undo                 roll back to the last confirmed rules
+firewall.py clear                remove the rules
+firewall.py intact               exit with 0 if the rules are loaded, unmodified and confirmed
 """
 
 import ipaddress
@@ -16,15 +16,15 @@ import subprocess
 import sys
 
 RULES, CONFIRMED = "/etc/cistern/firewall.nft", "/var/lib/cistern/firewall.nft"
-# The table as nft showed it when it was loaded; a reboot takes both away.
+# The nft listing of the table when it was loaded. A reboot clears both this file and the table.
 LOADED = "/run/cistern/firewall.loaded"
 TABLE = ("table", "inet", "cistern")
-UNIT, TRIAL, SECONDS = "cistern-firewall.service", "cistern-firewall-trial", 60
-DOOR, CLOSED = r"tcp dport (\d+) ip6? saddr \{ (.*) \} accept", r"tcp dport (\d+) counter reject"
+UNIT, ROLLBACK_UNIT, CONFIRM_SECONDS = "cistern-firewall.service", "cistern-firewall-trial", 60
+ACCEPT_RULE, REJECT_RULE = r"tcp dport (\d+) ip6? saddr \{ (.*) \} accept", r"tcp dport (\d+) counter reject"
 
 
 def run(*command, check=False, **options):
-    """Run a command, which says itself what is wrong."""
+    """Run a command. It prints its own error messages."""
     return subprocess.run(command, text=True, check=check, **options)
 
 
@@ -37,7 +37,7 @@ def read(path):
 
 
 def write(path, text):
-    """Replace a file at once: a machine may lose its power here."""
+    """Replace a file atomically, so that it survives a power failure."""
     os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
     with open(f"{path}.new", "w", encoding="utf-8") as file:
         file.write(text)
@@ -46,74 +46,82 @@ def write(path, text):
     os.replace(f"{path}.new", path)
 
 
-def shown():
-    """Return the table that is loaded, without its counters; '' where there is none."""
+def list_table():
+    """Return the loaded table without its counters, or "" if there is none."""
     return run("nft", "--stateless", "list", *TABLE, capture_output=True).stdout
 
 
-def check(strangers, path):
-    # a check run has installed nothing
+def check(policy, path):
+    # In check mode, nftables may not be installed yet.
     if shutil.which("nft") and run("nft", "--check", "--file", path).returncode:
         return 1
     lines = run("ss", "-Htn", "state", "established", capture_output=True, check=True).stdout.splitlines()
-    found = refused(read(path), lines) if strangers == "refuse" else []
+    found = find_blocked_clients(read(path), lines) if policy == "refuse" else []
     for address, port in found:
-        print(f"[FIREWALL_WOULD_BLOCK_CLIENT] {address} is connected to port {port} now and would be refused;", end=" ")
+        print(f"[FIREWALL_WOULD_BLOCK_CLIENT] The new rules would block {address}, a client of port {port}.", end=" ")
     if found:
-        print("write it into firewall_allow, its host into the inventory, or firewall_strangers: drop")
+        print("Add the address to firewall_allow, add its host to the inventory, or set firewall_strangers: drop")
     return bool(found)
 
 
-def refused(rules, lines):
-    """Return [(address, port)] of those who are connected, by the lines of ss, to a port that has no door for them."""
-    doors = {int(port): [] for port in re.findall(CLOSED, rules)}
-    for port, networks in re.findall(DOOR, rules):
-        doors[int(port)] += map(ipaddress.ip_network, networks.split(", "))
-    links = [[end(each) for each in line.split()[2:4]] for line in lines]
-    own = {address for (address, _port), _there in links}
+def find_blocked_clients(rules, lines):
+    """Return [(address, port)] of the connected clients that the rules would block. `lines` is the output of ss."""
+    allowed = {int(port): [] for port in re.findall(REJECT_RULE, rules)}
+    for port, networks in re.findall(ACCEPT_RULE, rules):
+        allowed[int(port)] += map(ipaddress.ip_network, networks.split(", "))
+    connections = [[parse_endpoint(each) for each in line.split()[2:4]] for line in lines]
+    own = {address for (address, _port), _remote in connections}
     return sorted(
         {
             (address, port)
-            for (_here, port), (address, _port) in links
-            if port in doors and address not in own
-            if not any(ipaddress.ip_address(address) in network for network in doors[port])
+            for (_local, port), (address, _port) in connections
+            if port in allowed and address not in own
+            if not any(ipaddress.ip_address(address) in network for network in allowed[port])
         }
     )
 
 
-def end(text):
+def parse_endpoint(text):
     """Return (address, port) of 192.0.2.1:6379, [::ffff:192.0.2.1]:6379 or [fe80::1]%eth0:6379."""
     address, port = text.rsplit(":", 1)
     return address.partition("%")[0].strip("[]").replace("::ffff:", ""), int(port)
 
 
 def load():
-    end_trial()
+    cancel_rollback()
     if read(RULES) != read(CONFIRMED):
-        # at boot too, where a timer would wait for what waits for the network, which waits for this
-        later = ("systemd-run", "--quiet", "--collect", "--no-block", f"--unit={TRIAL}", f"--on-active={SECONDS}")
-        later += (
+        # Disable the default dependencies: at boot, they would make the timer wait for the network, which waits for
+        # this.
+        timer = (
+            "systemd-run",
+            "--quiet",
+            "--collect",
+            "--no-block",
+            f"--unit={ROLLBACK_UNIT}",
+            f"--on-active={CONFIRM_SECONDS}",
+        )
+        timer += (
             "--timer-property=DefaultDependencies=no",
             "--timer-property=AccuracySec=1s",
             "--property=Type=oneshot",
         )
-        run(*later, sys.executable, os.path.abspath(__file__), "undo", check=True)
+        run(*timer, sys.executable, os.path.abspath(__file__), "undo", check=True)
     run("nft", "--file", RULES, check=True)
-    write(LOADED, shown())
+    write(LOADED, list_table())
 
 
-def end_trial():
-    run("systemctl", "--quiet", "stop", f"{TRIAL}.timer", stderr=subprocess.DEVNULL)
+def cancel_rollback():
+    run("systemctl", "--quiet", "stop", f"{ROLLBACK_UNIT}.timer", stderr=subprocess.DEVNULL)
 
 
 def confirm():
     if not is_loaded():
         print(
-            f"[FIREWALL_RULES_NOT_LOADED] The rules are not there any more: nobody confirmed them within {SECONDS} "
-            "seconds, or they were changed"
+            "[FIREWALL_RULES_NOT_LOADED] The new rules are no longer loaded: they were not confirmed within "
+            f"{CONFIRM_SECONDS} seconds, or were modified. Rerun the playbook"
         )
         return 1
-    end_trial()
+    cancel_rollback()
     write(CONFIRMED, read(RULES))
     return 0
 
@@ -121,26 +129,26 @@ def confirm():
 def undo():
     before = read(CONFIRMED)
     if before is None:
-        # the next run starts anew
+        # No rules were ever confirmed, so the next run starts from scratch.
         run("systemctl", "disable", "--now", UNIT, check=True)
         os.unlink(RULES)
     else:
         write(RULES, before)
-        # or the next run would take it for one that nobody has read
+        # With a recent timestamp, the next run would assume that the unit has not loaded this file.
         os.utime(RULES, (0, 0))
         load()
 
 
 def clear():
-    end_trial()
-    if shown():
+    cancel_rollback()
+    if list_table():
         run("nft", "delete", *TABLE, check=True)
     if os.path.exists(LOADED):
         os.unlink(LOADED)
 
 
 def is_loaded():
-    table = shown()
+    table = list_table()
     return table != "" and table == read(LOADED)
 
 
@@ -149,6 +157,6 @@ def intact():
 
 
 if __name__ == "__main__":
-    os.umask(0o022)  # the session's may keep others from folders that are made here
-    verbs = {each.__name__: each for each in (check, load, confirm, undo, clear, intact)}
-    sys.exit(verbs[sys.argv[1]](*sys.argv[2:]))
+    os.umask(0o022)  # a stricter inherited umask would make new directories inaccessible to other users
+    commands = {each.__name__: each for each in (check, load, confirm, undo, clear, intact)}
+    sys.exit(commands[sys.argv[1]](*sys.argv[2:]))
