@@ -60,7 +60,7 @@ def _unknown(target, answers):
             yield (
                 True,
                 f"[HOST_NAME_UNRESOLVED] {target['label']}: {host} cannot resolve {target['name']} ({answer['why']}). "
-                f"Set {target['variable']} to {_address(target, answers)} for {target['host']}, or add the name to DNS "
+                f"Set {target['variable']}: {_address(target, answers)} for {target['host']}, or add the name to DNS "
                 f"or to /etc/hosts on {host}",
                 [host],
             )
@@ -86,7 +86,7 @@ def _loopback(target, answers, observed):
                 not _listens(target, local[0], observed),
                 f"[HOST_OWN_NAME_LOOPBACK] {target['label']}: {host} resolves its own name {target['name']} to "
                 f"{local[0]}{where}, which other machines cannot reach. "
-                f"Set {target['variable']} to {suggestion}, or {remedy}",
+                f"Set {target['variable']}: {suggestion}, or {remedy}",
                 [host],
             )
 
@@ -98,7 +98,7 @@ def _address(target, answers, observed=None):
     for address in [*target["bind"], *others, *own]:
         if literal(address) and address not in EVERYWHERE and not is_loopback(address):
             return address
-    return "its IP address"
+    return "<its IP address>"
 
 
 def _differing(target, answers, observed):
@@ -122,7 +122,7 @@ def _differing(target, answers, observed):
                 suggestion = _address({**target, "bind": [*target["bind"], *observed[target["host"]]["own"]]}, {})
                 yield (
                     True,
-                    f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}. Set {target['variable']} to "
+                    f"[HOST_NAME_WRONG_MACHINE] {target['label']}: {text}. Set {target['variable']}: "
                     f"{suggestion} for {target['host']}, or correct the name in DNS or /etc/hosts",
                     hosts,
                 )
@@ -168,7 +168,7 @@ def _unheard(target, answers, observed):
             bool(is_error),
             f"[HOST_NAME_NOT_BOUND] {target['label']}: {host} resolves {target['name']} to "
             f"{', '.join(answer['addresses'])}, but {target['host']} does not listen on {', '.join(unbound)}{risk}. "
-            f"Set {target['variable']} to {suggestion}, or "
+            f"Set {target['variable']}: {suggestion}, or "
             f"add {', '.join(unbound)} to {target['bind_variable']}",
             [host],
         )

@@ -62,7 +62,7 @@ def problems(deployment, members, options):
     if replicas == 0:
         yield (
             False,
-            f"[CLUSTER_NO_REPLICAS] {where}: without replicas, the failure of one of the {machines} machines loses "
+            f"[CLUSTER_NO_REPLICAS] {where}: with 0 replicas, the failure of one of the {machines} machines loses "
             f"about 1/{machines} of the keys",
         )
 

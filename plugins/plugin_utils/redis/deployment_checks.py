@@ -104,8 +104,8 @@ def _members(deployment, members, options):
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
             yield (
-                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory (MiB) is {limit >> 20} on {host} but "
-                f"{limits[biggest] >> 20 or 'unlimited'} on {biggest}, so {host} may be unable to hold all data. "
+                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is "
+                f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold all data. "
                 "Use the same value for both"
             )
     min_replicas = max(integer(each.directives().get("min-replicas-to-write"), 0) for each in members)
@@ -228,7 +228,7 @@ def _sentinels(deployment, members, by_name):
                 f"Use {', '.join(SENTINEL_SETTINGS)}",
             )
         elif integer(value, 0) < 1 or isinstance(value, bool):
-            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be a positive integer, not {value!r}"
+            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
         elif key == "down-after-milliseconds":
             for text in redis_cluster_checks.too_short(integer(value, 0)):
                 yield False, with_context(f"{origin}: {key}", text)

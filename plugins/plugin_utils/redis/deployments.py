@@ -178,7 +178,7 @@ def validate_target(variable, value, declared, hosts=False, modes=None):
         expected = "a deployment or one of its hosts" if hosts else "a deployment"
         problem = f"[REDIS_TARGET_UNKNOWN] {value} is not a valid target" if value else "[VAR_MISSING] is required"
         example = f"-e {variable}={next(iter(known), 'cache')}"
-        yield with_context(variable, f"{problem}. Specify {expected}, such as {example} (choices: {', '.join(known)})")
+        yield with_context(variable, f"{problem}. Specify {expected} ({', '.join(known)}), such as {example}")
     elif known.count(value) > 1 and len(declared[value]["nodes"]) > 1:
         yield (
             f"[REDIS_TARGET_AMBIGUOUS] {variable}: {value} is both a deployment and one of its hosts. "

@@ -227,7 +227,7 @@ argument_specs:
             impersonate a server of the deployment.
           - A CA at the previous default, C(pki/redis/<deployment>), remains in use.
         type: path
-        default: .cistern-pki/redis/DEPLOYMENT in the inventory directory
+        default: .cistern-pki/redis/ followed by redis_deployment, in the inventory directory
       redis_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.

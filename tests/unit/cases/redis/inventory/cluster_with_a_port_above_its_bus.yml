@@ -19,6 +19,6 @@ hosts:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
 errors:
-  - [CLUSTER_BUS_PORT_INVALID, cache, redis_port, a1, '70000, 10000', 55535, cluster-port, '7.0']
+  - [CLUSTER_BUS_PORT_INVALID, cache, redis_port, a1, 70000, 10000, 55535, cluster-port, '7.0']
 warnings:
   - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 70000, 'cistern_firewall: true', docs/firewall.md]

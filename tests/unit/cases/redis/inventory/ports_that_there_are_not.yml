@@ -8,5 +8,5 @@ errors:
   - [VAR_OUT_OF_RANGE, redis_tls_port, [1, 65535, 70000], '[a]']
   - [VAR_OUT_OF_RANGE, redis_sentinel_port, [1, 65535, 0], '[a]']
   - [VAR_OUT_OF_RANGE, redis_sentinel_tls_port, [1, 65535, -1], '[a]']
-  - [TLS_DEFAULT_PORT_INVALID, redis_tls_port, '66000, 1000', redis_port, 65535, '[b]']
-  - [TLS_DEFAULT_PORT_INVALID, redis_sentinel_tls_port, '65536, 1000', redis_sentinel_port, 65535, '[b]']
+  - [TLS_DEFAULT_PORT_INVALID, redis_tls_port, 66000, 1000, redis_port, 65535, '[b]']
+  - [TLS_DEFAULT_PORT_INVALID, redis_sentinel_tls_port, 65536, 1000, redis_sentinel_port, 65535, '[b]']
