@@ -1,14 +1,14 @@
-"""`python3 -m cistern.backup SERVER VERB`: what a host does for the backups of its servers, from units of systemd."""
+"""Entry point of the backup services: `python3 -m cistern.backup SERVER OPERATION`."""
 
 import importlib
 import sys
 
-# server -> {verb: the module whose main(job) does it}; its package has the job that is handed to them
+# {server: {operation: module whose main(job) runs it}}. Each server's package also defines its Job class.
 VERBS = {
     "redis": {
         "init": "repository",
         "take": "take",
-        # the same, asked for by an operator
+        # A manual backup.
         "now": "take",
         "verify": "verify",
         "list": "listing",

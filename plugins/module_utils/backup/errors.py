@@ -1,25 +1,25 @@
-"""Why a backup, its verification or a repository failed, as one sentence for an operator. It imports nothing."""
+"""Exceptions of the backup jobs. Each has a one-line message for the operator."""
 
 
 class BackupFailed(Exception):
-    """What could not be done, and why; nothing that was there before is lost."""
+    """A backup operation failed. Existing backups are unaffected."""
 
 
 class Damaged(BackupFailed):
-    """What is stored is not what was stored, or cannot be read."""
+    """A backup is corrupt or unreadable."""
 
 
 class NotReachable(BackupFailed):
-    """The repository does not answer, or lets nobody in."""
+    """The repository is unreachable or denies access."""
 
 
 class OtherCluster(BackupFailed):
-    """The repository has backups of another server under this name."""
+    """The stanza belongs to a different database cluster."""
 
 
 class NoRepository(BackupFailed):
-    """Where the repository should be, there is none."""
+    """The repository or stanza does not exist."""
 
 
 class Locked(BackupFailed):
-    """Another run has the repository to itself."""
+    """Another job holds an exclusive lock on the repository."""

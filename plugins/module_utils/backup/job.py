@@ -1,7 +1,6 @@
-"""What a unit of a backup is told, what it remembers, and how its run begins and ends.
+"""Configuration, persistent state, locking and result handling of a backup job.
 
-The job and the secrets are credentials of the unit; what it remembers lies in its state folder, which it
-and root can read.
+The configuration and secrets are systemd credentials. The state directory is readable only by the service and root.
 """
 
 import contextlib
@@ -16,18 +15,18 @@ from ..host import atomic
 from ..host.codes import with_context, with_default
 from .errors import BackupFailed, NotReachable
 
-# A run waits for another of the same instance, such as a verification that has begun.
+# How long to wait for another job of the same instance, such as a verification.
 LOCK_SECONDS = 3600
 LAST_SECONDS = 10
 
 
 class Job:
-    """The job of a server: its keys are attributes. That of each kind of server adds the carrier of its backups."""
+    """A backup job. Its configuration keys are attributes; subclasses add the repository client."""
 
     def __init__(self, declared, credentials, state):
         self.declared, self.state = declared, state
         self._credentials = credentials
-        # of the request that was read
+        # Set by request(), and returned in the result.
         self.request_id = ""
 
     def __getattr__(self, name):
@@ -43,7 +42,7 @@ class Job:
         return os.path.join(self.state, *names)
 
     def remember(self, **facts):
-        """Lay facts over what is remembered; they outlive a loss of power, and another run that does the same."""
+        """Merge `facts` into the persistent state. The write is durable and safe against concurrent jobs."""
         with open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             atomic.write(self.path("facts.json"), json.dumps({**self.remembered(), **facts}), 0o600, durable=True)
@@ -55,7 +54,9 @@ class Job:
             return {}
 
     def request(self):
-        """Return what root has left to be done, {} for nothing. It may hold secrets, and is gone once it was read."""
+        """Read and delete the request file, which root writes and which may contain secrets. Return {} if there is
+        none.
+        """
         try:
             found = json.loads(read_text(self.path("request.json")))
         except FileNotFoundError:
@@ -65,7 +66,7 @@ class Job:
         return found
 
     def result(self, verb, **found):
-        """Leave what came of a verb for the module that asked for it."""
+        """Write an operation's result for the Ansible module that started it."""
         found = {
             "invocation": os.environ.get("INVOCATION_ID", ""),
             "at": time.time(),
@@ -76,7 +77,7 @@ class Job:
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
-        """Hold a lock of the server, which the kernel takes back from a run that is killed."""
+        """Hold a file lock for this instance. The kernel releases it if the job is killed."""
         with open(self.path(name), "w", encoding="utf-8") as file:
             until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
             while True:
@@ -85,13 +86,13 @@ class Job:
                     break
                 except BlockingIOError as error:
                     if time.monotonic() > until:
-                        raise BackupFailed("[BACKUP_LOCK_TIMEOUT] another run of this backup does not end") from error
+                        raise BackupFailed("[BACKUP_LOCK_TIMEOUT] timed out waiting for another backup job") from error
                     time.sleep(0.5)
             yield
 
 
 def read(kind):
-    """Return the job, of the class of its kind of server, of the unit that this runs in."""
+    """Load the current systemd unit's job as an instance of the Job subclass `kind`."""
     credentials = os.environ["CREDENTIALS_DIRECTORY"]
     lines = read_text(os.path.join(credentials, "job.json")).splitlines()
     declared = json.loads("\n".join(line for line in lines if not line.startswith("#")))
@@ -104,7 +105,7 @@ def read_text(path):
 
 
 def run(verb, main, kind):
-    """Run a verb, leave its result, and end with 1 and one sentence where it fails."""
+    """Run an operation and write its result. On failure, exit with status 1 and a one-line message."""
     job = read(kind)
     job.verb = verb
     try:
@@ -114,22 +115,22 @@ def run(verb, main, kind):
         job.result(verb, ok=False, text=text, unreachable=isinstance(error, NotReachable))
         sys.exit(with_context(f"{job.deployment}: {verb}", text))
     finally:
-        _wait_alone()
+        _wait_for_child_processes()
     job.result(verb, ok=True, **found)
     print(with_context(job.deployment, found["text"]), flush=True)
     if found.get("warning"):
         print(found["warning"], flush=True)
 
 
-def _wait_alone():
-    """Wait until nobody else is left in the unit: the ssh of a repository outlives restic by a moment.
+def _wait_for_child_processes():
+    """Wait until this is the unit's last process. restic's ssh child exits slightly after restic.
 
-    systemd, which waits for the last of them, does not always hear of its end where the first one has ended before.
+    systemd can miss the exit of the last process if the main process has exited first.
     """
     until = time.monotonic() + LAST_SECONDS
     with contextlib.suppress(OSError, IndexError):
         groups = read_text("/proc/self/cgroup")
-        # where there is a hierarchy of systemd's own, its units are there, and not in the unified one
+        # If systemd has a named cgroup v1 hierarchy, its units are there and not in the unified one.
         own = [f"/systemd{path}" for path in re.findall(r"^\d+:name=systemd:(/.*)$", groups, re.MULTILINE)]
         path = [*own, *re.findall(r"^0::(/.*)$", groups, re.MULTILINE)][0]
         while len(read_text(f"/sys/fs/cgroup{path}/cgroup.procs").split()) > 1 and time.monotonic() < until:

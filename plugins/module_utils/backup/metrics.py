@@ -1,4 +1,4 @@
-"""How programs of backups tell their figures, as the textfile collector of the node exporter reads them."""
+"""Text format and schedule intervals for the backup metrics, which node_exporter's textfile collector reads."""
 
 import os
 import re
@@ -6,7 +6,7 @@ import subprocess
 from datetime import datetime
 
 CALENDAR = "/usr/bin/systemd-analyze"
-# Some that have times of a day on days of a week leave out a weekend.
+# Enough iterations for a frequent weekday schedule to include the gap of a weekend.
 MOMENTS = 1000
 
 
@@ -21,33 +21,33 @@ def exposition(prefix, metrics, deployment, values):
 
 
 def period(calendar):
-    """Return the longest time in seconds between two of the next moments of an OnCalendar of systemd."""
-    moments = _moments(calendar, TZ="UTC")
+    """Return the longest interval of an OnCalendar schedule in seconds, or None if it does not repeat."""
+    moments = _list_scheduled_times(calendar, TZ="UTC")
     return max((later - each for each, later in zip(moments, moments[1:])), default=None)
 
 
 def last_moment(calendar, now):
-    """Return the last moment of an OnCalendar that has been, None where none has: the same on each of several hosts."""
+    """Return the Unix time at which an OnCalendar schedule last elapsed, or None. All hosts get the same result."""
     since, last = now - (period(calendar) or 366 * 86400) - 1, None
     while True:
-        moments = _moments(calendar, f"--base-time=@{int(since)}")
-        been = [each for each in moments if each <= now]
-        last = been[-1] if been else last
-        if len(been) < len(moments) or not moments:
+        moments = _list_scheduled_times(calendar, f"--base-time=@{int(since)}")
+        elapsed = [each for each in moments if each <= now]
+        last = elapsed[-1] if elapsed else last
+        if len(elapsed) < len(moments) or not moments:
             return last
         since = last
 
 
-def _moments(calendar, *options, **environment):
-    """Return the next moments, in seconds since the epoch; without TZ by the zone of the machine, as timers go off."""
-    words = [CALENDAR, "calendar", f"--iterations={MOMENTS}", *options, calendar]
-    shown = subprocess.run(
-        words, capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C", **environment}
+def _list_scheduled_times(calendar, *options, **environment):
+    """Return a schedule's next Unix times. Like timers, it uses the host's time zone unless TZ is set."""
+    command = [CALENDAR, "calendar", f"--iterations={MOMENTS}", *options, calendar]
+    output = subprocess.run(
+        command, capture_output=True, text=True, check=False, env={**os.environ, "LC_ALL": "C", **environment}
     ).stdout
     return [
         datetime.fromisoformat(f"{each}+00:00").timestamp()
         # Debian 12 has `Iter. #2:`, Debian 13 `Iteration #2:`
         for each in re.findall(
-            r"(?:Next elapse|Iter\S+ #\d+|\(in UTC\)): \w+ (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) UTC", shown
+            r"(?:Next elapse|Iter\S+ #\d+|\(in UTC\)): \w+ (\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) UTC", output
         )
     ]

@@ -1,4 +1,4 @@
-"""Times of backups as operators write and read them: without a zone they are in UTC."""
+"""Parse and format backup timestamps. The default time zone is UTC."""
 
 import re
 import time
@@ -8,11 +8,11 @@ from .errors import BackupFailed
 
 
 def moment(wanted):
-    """Return a time in seconds since the epoch, None where it is none.
+    """Parse a timestamp into Unix time. Return None if the string is not a timestamp.
 
-    It is written so, or as 2026-11-28 20:15[:30] with Z, +01:00 or, as in UTC, nothing behind it.
+    Accepts Unix time, or 2026-11-28 20:15[:30] with an optional Z or +01:00. Raises BackupFailed for an invalid date.
     """
-    # the id of a snapshot has eight digits of sixteen kinds
+    # Require 9 digits, because a snapshot ID has 8 hexadecimal digits.
     if re.fullmatch(r"\d{9,11}(\.\d+)?", wanted):
         return float(wanted)
     found = re.fullmatch(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d)?) ?(Z|UTC|[+-]\d\d:\d\d)?", wanted)
@@ -22,7 +22,7 @@ def moment(wanted):
     try:
         return datetime.fromisoformat(f"{found[1]}T{found[2]}{zone}").timestamp()
     except ValueError as error:
-        raise BackupFailed(f"[RESTORE_TIME_INVALID] {wanted} is no time: {error}") from error
+        raise BackupFailed(f"[RESTORE_TIME_INVALID] {wanted} is not a valid time: {error}") from error
 
 
 def clock(at):

@@ -1,7 +1,7 @@
-"""pgBackRest, as the programs of a backup run it: its answers, and what its complaints mean.
+"""Run pgBackRest and translate its errors.
 
-Its settings lie in a file that the system user postgres alone reads, with the secrets of the repository: none is in an
-argument. Debian 12 has 2.45, Debian 13 has 2.55: what differs between them is not used.
+Secrets are in a configuration file that only postgres can read, never in arguments. Only features common to 2.45
+(Debian 12) and 2.55 (Debian 13) are used.
 """
 
 import json
@@ -11,65 +11,65 @@ import subprocess
 from .errors import BackupFailed, Damaged, NoRepository, NotReachable, OtherCluster
 
 BINARY = "/usr/bin/pgbackrest"
-# Nobody waits longer for a look at a repository that is away.
+# Timeout of read-only queries to the repository.
 LOOK_SECONDS = 120
-# The code of an error is the exit code (src/build/error/error.yaml of pgBackRest).
+# Error codes are also exit codes (src/build/error/error.yaml in pgBackRest).
 LOCKED = 50
-# What info says of a stanza: 0 ok, 1 no such stanza, 2 no backup in it; more is an error of the repository.
+# Stanza status in `info`: 0 OK, 1 missing stanza, 2 no backup. Higher values are repository errors.
 NO_BACKUP = 2
 MEANINGS = (
     (
         r"'sftp' is not allowed",
         BackupFailed,
-        "[BACKUP_SFTP_UNSUPPORTED] this pgBackRest knows no SFTP, which came with 2.46: take a newer package",
+        "[BACKUP_SFTP_UNSUPPORTED] SFTP requires pgBackRest 2.46 or later; install a newer package",
     ),
     (
-        # where one file is damaged, those of the stanza are understood
+        # A single corrupt backup file would leave the stanza's info files readable.
         r"key/value found outside of section|unable to load info file[\s\S]*unable to flush",
         NotReachable,
-        "[BACKUP_WRONG_PASSWORD] the repository does not take this password",
+        "[BACKUP_WRONG_PASSWORD] the repository password is wrong",
     ),
-    (r"failed with 404", NotReachable, "[BACKUP_BUCKET_MISSING] the bucket is not there"),
-    (r"failed with 403|authentication failed", NotReachable, "[BACKUP_ACCESS_DENIED] the repository refuses it"),
+    (r"failed with 404", NotReachable, "[BACKUP_BUCKET_MISSING] the bucket does not exist"),
+    (r"failed with 403|authentication failed", NotReachable, "[BACKUP_ACCESS_DENIED] the repository denied access"),
     (
         r"certificate|TLS error",
         NotReachable,
-        "[BACKUP_CERTIFICATE_UNTRUSTED] the certificate of the repository is not trusted",
+        "[BACKUP_CERTIFICATE_UNTRUSTED] the repository's certificate is not trusted",
     ),
     (
         r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2",
         NotReachable,
-        "[BACKUP_REPOSITORY_UNREACHABLE] the repository does not answer",
+        "[BACKUP_REPOSITORY_UNREACHABLE] cannot reach the repository",
     ),
     (r"No space left|quota|failed with 507", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
     (
         r"do not match (the database|stanza version)",
         OtherCluster,
-        "[BACKUP_STANZA_MISMATCH] the repository has backups of another database cluster by this name",
+        "[BACKUP_STANZA_MISMATCH] the stanza contains backups of a different database cluster",
     ),
     (
         r"checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|unexpected eof|invalid JSON"
         r"|protocol: unable to open missing",
         Damaged,
-        "[BACKUP_REPOSITORY_CORRUPT] the repository is damaged",
+        "[BACKUP_REPOSITORY_CORRUPT] the repository is corrupt",
     ),
 )
 
 
 class Failure(BackupFailed):
-    """What pgBackRest ended with; `code` is its own."""
+    """An unclassified pgBackRest error. `code` is the exit code."""
 
     code = 0
 
 
 class PgBackRest:
-    """pgBackRest with one file of settings and one stanza."""
+    """A pgBackRest client for one configuration file and stanza."""
 
     def __init__(self, config, stanza):
         self.config, self.stanza = config, stanza
 
     def call(self, command, *options, seconds=None, stanza=True):
-        """Run a command and return what it printed; raises BackupFailed with one sentence where it fails."""
+        """Run a command and return its output. `seconds` is a timeout. Raises BackupFailed."""
         words = [BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
         words += ["--log-level-console=off", "--log-level-stderr=error", *options, command]
         try:
@@ -78,19 +78,21 @@ class PgBackRest:
             )
         except subprocess.TimeoutExpired as error:
             raise NotReachable(
-                f"[BACKUP_REPOSITORY_TIMEOUT] the repository does not answer within {seconds} s"
+                f"[BACKUP_REPOSITORY_TIMEOUT] the repository did not respond within {seconds} s"
             ) from error
         if done.returncode:
             raise failure(done.stderr.decode("utf-8", "replace"), command, done.returncode)
         return done.stdout.decode("utf-8", "replace")
 
     def info(self):
-        """Return {stanza: {backup: [...], archive: [...]}} of the repository, as `info` tells it; the oldest first."""
-        # what it does not understand it shows as it is
-        shown = json.loads(self.call("info", "--output=json", seconds=LOOK_SECONDS, stanza=False) or "[]", strict=False)
-        found = {each["name"]: each for each in shown}
+        """Return {stanza: {backup: [...], archive: [...]}} from `pgbackrest info`, oldest backup first."""
+        # pgBackRest copies undecryptable bytes into its JSON without escaping them.
+        stanzas = json.loads(
+            self.call("info", "--output=json", seconds=LOOK_SECONDS, stanza=False) or "[]", strict=False
+        )
+        found = {each["name"]: each for each in stanzas}
         broken = {name: each for name, each in found.items() if each["status"]["code"] > NO_BACKUP}
-        # where others can be read, one that cannot is somebody else's, or is only just made
+        # If other stanzas are readable, an unreadable one belongs to another cluster or is being created.
         if self.stanza in broken or (broken and len(broken) == len(found)):
             each = broken.get(self.stanza) or next(iter(broken.values()))
             texts = [repo["status"]["message"] for repo in each["repo"] if repo["status"]["code"]]
@@ -99,24 +101,24 @@ class PgBackRest:
 
 
 def failure(text, command, code=0):
-    """Return the exception for a complaint of pgBackRest; what it means where that is known, and its own words."""
+    """Return the exception for pgBackRest's error output, with an explanation if the error is known."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    first = next((line for line in lines if "ERROR" in line), (lines or ["it says nothing"])[0])
-    # a repository that is not understood is shown as it is, and nobody can read that
-    complaint = re.sub(r"^ERROR: ", "", re.sub(r"[^\x20-\x7e]+.*", "...", first))[:300]
-    # names of hosts and paths are in quotes, and headers below stars: they may have any word
-    words = re.sub(r"'[^'\n]*'", _without_name, text.split("\n*** ")[0])
-    if command == "restore" and "No space left" in words:
-        return BackupFailed(f"[RESTORE_DISK_FULL] the disk of this node is full (pgbackrest {command}: {complaint})")
+    first = next((line for line in lines if "ERROR" in line), (lines or ["no error output"])[0])
+    # Cut off binary data, which an undecryptable repository produces.
+    detail = re.sub(r"^ERROR: ", "", re.sub(r"[^\x20-\x7e]+.*", "...", first))[:300]
+    # Ignore quoted host names and paths, and the HTTP headers after "***". They could match any pattern.
+    searchable = re.sub(r"'[^'\n]*'", _strip_quoted_name, text.split("\n*** ")[0])
+    if command == "restore" and "No space left" in searchable:
+        return BackupFailed(f"[RESTORE_DISK_FULL] this node's disk is full (pgbackrest {command}: {detail})")
     for pattern, kind, meaning in MEANINGS:
-        if re.search(pattern, words, re.IGNORECASE):
-            return kind(f"{meaning} (pgbackrest {command}: {complaint})")
+        if re.search(pattern, searchable, re.IGNORECASE):
+            return kind(f"{meaning} (pgbackrest {command}: {detail})")
     if re.search("unable to load info file", text):
-        return NoRepository(f"[BACKUP_STANZA_MISSING] there is no stanza (pgbackrest {command}: {complaint})")
-    found = Failure(f"[BACKUP_PGBACKREST_FAILED] pgbackrest {command}: {complaint}")
+        return NoRepository(f"[BACKUP_STANZA_MISSING] the stanza does not exist (pgbackrest {command}: {detail})")
+    found = Failure(f"[BACKUP_PGBACKREST_FAILED] pgbackrest {command}: {detail}")
     found.code = code
     return found
 
 
-def _without_name(found):
+def _strip_quoted_name(found):
     return found[0] if found[0] == "'sftp'" else "''"

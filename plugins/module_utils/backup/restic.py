@@ -1,7 +1,7 @@
-"""restic, as the programs of a backup run it: its repository, its answers, and what its complaints mean.
+"""Run restic and translate its errors.
 
-Secrets go to it by files and by its environment, which no other user can read, and never by its arguments. Debian 12
-has 0.14, Debian 13 has 0.18: what differs between them is not used.
+Secrets are passed in files and in the environment, never in arguments. Only features common to 0.14 (Debian 12) and
+0.18 (Debian 13) are used.
 """
 
 import json
@@ -15,66 +15,66 @@ import typing
 from .errors import BackupFailed, Damaged, Locked, NoRepository, NotReachable
 
 BINARY = "/usr/bin/restic"
-# A store that is away is tried again by restic for 15 minutes; nobody waits so long for a look at it.
+# Timeout of read-only queries. restic itself retries an unreachable backend for 15 minutes.
 LOOK_SECONDS = 120
 LOCK_AGAIN_SECONDS = 2
-# What restic says (0.14 and 0.18, of every backend) and what that means. It asks "Is there a repository?" of any error.
+# Errors of restic 0.14 and 0.18, for all backends. "Is there a repository?" follows any error, so it is not used.
 ABSENT = re.compile(
     r"unable to open config file.*(does not exist|no such file|not found|NoSuchBucket|\(404\))", re.IGNORECASE
 )
-# 0.18 asks for a bucket that is not there for 15 minutes; it makes none before.
+# restic 0.18 does not create a missing bucket, and retries for 15 minutes.
 NO_BUCKET = re.compile(r"bucket does not exist|NoSuchBucket", re.IGNORECASE)
 AWAY = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
 )
 MEANINGS = (
-    (
-        r"wrong password or no key found",
-        NotReachable,
-        "[BACKUP_WRONG_PASSWORD] the repository does not take this password",
-    ),
-    (r"already locked", Locked, "[BACKUP_REPOSITORY_LOCKED] the repository is locked by another run"),
+    (r"wrong password or no key found", NotReachable, "[BACKUP_WRONG_PASSWORD] the repository password is wrong"),
+    (r"already locked", Locked, "[BACKUP_REPOSITORY_LOCKED] the repository is locked by another job"),
     (r"no space left|disk quota|507 Insufficient", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
-    # OpenSSH says no more where a disk is full
-    (r"SSH_FX_FAILURE", BackupFailed, "[BACKUP_SFTP_WRITE_FAILED] the store does not take it, its disk may be full"),
+    # OpenSSH reports a full disk only with this generic error.
+    (
+        r"SSH_FX_FAILURE",
+        BackupFailed,
+        "[BACKUP_SFTP_WRITE_FAILED] the SFTP server rejected a write; its disk may be full",
+    ),
     (
         r"read-only file system|permission denied|403 Forbidden|Access Denied",
         NotReachable,
-        "[BACKUP_ACCESS_DENIED] the repository refuses it",
+        "[BACKUP_ACCESS_DENIED] the repository denied access",
     ),
-    (r"no snapshot found|no matching ID", BackupFailed, "[BACKUP_NOT_FOUND] there is no such snapshot"),
+    (r"no snapshot found|no matching ID", BackupFailed, "[BACKUP_NOT_FOUND] the snapshot does not exist"),
     (
         r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
         Damaged,
-        "[BACKUP_REPOSITORY_CORRUPT] the repository is damaged",
+        "[BACKUP_REPOSITORY_CORRUPT] the repository is corrupt",
     ),
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
-# What stands beside the reason.
+# Prefixes of output lines that do not explain the error.
 ASIDE = ("Is there a repository", "lock was created at", "storage ID", "the `unlock` command")
 
 
 class Restic:
-    """restic with one repository. `where` is {repository, environment, known_hosts}, `credentials` a folder."""
+    """A restic client. `where` is {repository, environment, known_hosts}; `credentials` and `state` are directories."""
 
     def __init__(self, where, credentials, state):
         self.repository = where["repository"]
-        # seconds to wait for another run that has it to itself, where several use it at one time
+        # Seconds to wait for another job's exclusive lock.
         self.patience = 0
         self._environment = {
             "PATH": os.environ.get("PATH", "/usr/bin:/bin"),
             "TMPDIR": state,
-            # times are given and told without a zone: that of a host has an hour twice in autumn
+            # restic reads and prints local times, which are ambiguous when daylight saving time ends.
             "TZ": "UTC",
             "RESTIC_REPOSITORY": self.repository,
             "RESTIC_PASSWORD_FILE": os.path.join(credentials, "repository.password"),
             "RESTIC_CACHE_DIR": os.path.join(state, "cache"),
             **where["environment"],
         }
-        self._options = _sftp(self.repository, os.path.join(credentials, "ssh.key"), where, state)
+        self._options = _build_sftp_options(self.repository, os.path.join(credentials, "ssh.key"), where, state)
 
     def call(self, *words, seconds=None, cwd=None):
-        """Run restic and return what it printed; raises BackupFailed with one sentence where it fails."""
+        """Run restic and return its output. `seconds` is a timeout. Raises BackupFailed."""
         until = time.monotonic() + self.patience
         while True:
             try:
@@ -98,25 +98,25 @@ class Restic:
                 check=False,
             )
         except subprocess.TimeoutExpired as error:
-            why = _complaint(_plain(error.stderr or ""))
-            if NO_BUCKET.search(why):
+            detail = _complaint(_plain(error.stderr or ""))
+            if NO_BUCKET.search(detail):
                 raise NotReachable(
-                    "[BACKUP_BUCKET_MISSING] the bucket is not there; make it, "
-                    f"then run playbooks/redis_backup.yml ({why})"
+                    "[BACKUP_BUCKET_MISSING] the bucket does not exist; create it, then run "
+                    f"playbooks/redis_backup.yml ({detail})"
                 ) from error
             raise NotReachable(
-                f"[BACKUP_REPOSITORY_TIMEOUT] the repository does not answer within {seconds} s ({why})"
+                f"[BACKUP_REPOSITORY_TIMEOUT] the repository did not respond within {seconds} s ({detail})"
             ) from error
-        if done.returncode and not (words[0] == "restore" and _owners_alone(done.stderr)):
-            raise _failure(done.stderr, words[0])
+        if done.returncode and not (words[0] == "restore" and _has_only_ownership_errors(done.stderr)):
+            raise _classify_error(done.stderr, words[0])
         return done.stdout
 
     def objects(self, *words, **options):
-        """Return what restic prints with --json: its lines, each an object."""
+        """Run restic with --json and return the parsed output lines."""
         return [json.loads(line) for line in self.call(*words, "--json", **options).splitlines() if line.strip()]
 
     def is_there(self, seconds=LOOK_SECONDS):
-        """Whether there is a repository, which takes the password; raises NotReachable where nobody can tell."""
+        """Whether the repository exists. Raises NotReachable if it is unreachable or the password is wrong."""
         try:
             self.call("cat", "config", seconds=seconds)
         except NoRepository:
@@ -124,7 +124,7 @@ class Restic:
         return True
 
     def make(self):
-        """Make the repository; return False where there is one."""
+        """Create the repository. Return False if it already exists."""
         try:
             self.call("init", seconds=LOOK_SECONDS)
         except BackupFailed as error:
@@ -134,37 +134,37 @@ class Restic:
         return True
 
     def snapshots(self, series):
-        """Return the snapshots of a series of backups."""
+        """Return the Redis snapshots whose restic host name is `series`."""
         [found] = self.objects("snapshots", "--host", series, "--tag", "redis", seconds=LOOK_SECONDS) or [[]]
         return found or []
 
 
-def _owners_alone(text):
-    """Whether all that a restore complains of is that files cannot be given to whom another host had them belong to.
+def _has_only_ownership_errors(text):
+    """Whether a restore failed only to set file owners, so that its data is complete.
 
-    The sandbox of the unit knows no such number. All of the data is there; what restic tells of less is an error.
+    The UIDs of another host are not mapped in the unit's user namespace.
     """
     found = re.findall(r"^ignoring error for .*$", text, re.MULTILINE)
     count = re.search(r"^Fatal: There were (\d+) errors$", text, re.MULTILINE)
     return count is not None and int(count[1]) == len(found) and all(OWNER.search(line) for line in found)
 
 
-def _failure(text, verb):
-    """Return the exception for a complaint of restic; what it means where that is known, and its own words."""
+def _classify_error(text, verb):
+    """Return the exception for restic's error output, with an explanation if the error is known."""
     text = _plain(text)
-    complaint = _complaint(text)
+    detail = _complaint(text)
     if ABSENT.search(text) and not AWAY.search(text):
-        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] there is no repository (restic {verb}: {complaint})")
+        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] the repository does not exist (restic {verb}: {detail})")
     for pattern, kind, meaning in MEANINGS:
         if re.search(pattern, text, re.IGNORECASE):
-            return kind(f"{meaning} (restic {verb}: {complaint})")
+            return kind(f"{meaning} (restic {verb}: {detail})")
     if AWAY.search(text) or "unable to open" in text:
-        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {verb}: {complaint}")
-    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {verb}: {complaint}")
+        return NotReachable(f"[BACKUP_REPOSITORY_UNREACHABLE] restic {verb}: {detail}")
+    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {verb}: {detail}")
 
 
 def _plain(text):
-    """Return what restic complains of as lines: 0.18 puts them into objects where --json is asked for."""
+    """Return restic's error output as plain text. With --json, 0.18 wraps errors in JSON objects."""
     text = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
     return re.sub(
         r'^{.*?"message":("(?:[^"\\]|\\.)*").*$', lambda found: json.loads(found[1]), text, flags=re.MULTILINE
@@ -172,16 +172,16 @@ def _plain(text):
 
 
 def _complaint(text):
-    """Return the lines of a complaint that matter: the last one of restic, and that of ssh, which has the reason."""
+    """Return restic's last error line, and ssh's last line, which has the cause of an SFTP error."""
     lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(ASIDE)]
     fatal = [line for line in lines if re.match(r"Fatal|Error", line)]
     ssh = [line for line in lines if line.startswith("subprocess ssh: ")]
-    matter = dict.fromkeys([*ssh[-1:], *(fatal or lines or ["it says nothing"])[-1:]])
-    return "; ".join(re.sub(r"^Fatal: ", "", line) for line in matter)[:300]
+    relevant = dict.fromkeys([*ssh[-1:], *(fatal or lines or ["no error output"])[-1:]])
+    return "; ".join(re.sub(r"^Fatal: ", "", line) for line in relevant)[:300]
 
 
-def _sftp(repository, key, where, state):
-    """Return the option that has ssh use the key of the deployment and its known hosts, [] for another carrier."""
+def _build_sftp_options(repository, key, where, state):
+    """Return the option that makes ssh use the deployment's key and known hosts, or [] for other backends."""
     if not repository.startswith("sftp:"):
         return []
     found: typing.Any = re.match(

@@ -27,7 +27,7 @@ def find_shrunk(backups, compare, key="id"):
     a drop as find_drop() does; the result adds "from", the name of the last backup before the drop.
 
     Backups count as shrunk until the data has grown back to half or a backup is "accepted". The last backup before a
-    drop is protected. So are the first one after it, whose log reaches the moment of the loss, and the last shrunk one,
+    drop is protected. So are the first one after it, whose log covers the time of the loss, and the last shrunk one,
     which dates the grace period.
     """
     shrunk: dict = {}

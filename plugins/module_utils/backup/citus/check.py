@@ -1,4 +1,4 @@
-"""`check`: does the WAL of this node arrive in the repository, and is there a backup? The first one is taken here."""
+"""The `check` operation: test WAL archiving, and take the node's first backup if it has none."""
 
 import time
 
@@ -11,17 +11,17 @@ def main(job):
     at = time.time()
     try:
         job.pgbackrest.call("check")
-        has = _has_backup(job)
+        has_backup = _has_backup(job)
     except (BackupFailed, OSError) as error:
         metrics.report(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
         raise
     metrics.report(job, check={"ok": True, "at": at, "reachable": True})
-    if not has:
+    if not has_backup:
         with job.locked(seconds=nodes.ALONE_SECONDS):
-            # another run may have taken it meanwhile
+            # Another job may have taken the backup while this one waited for the lock.
             if not _has_backup(job):
                 return take(job)
-    return {"text": f"[BACKUP_WAL_ARCHIVING_OK] the WAL of {job.stanza} arrives in {job.shown}"}
+    return {"text": f"[BACKUP_WAL_ARCHIVING_OK] WAL archiving of {job.stanza} to {job.shown} works"}
 
 
 def _has_backup(job):

@@ -1,7 +1,7 @@
-"""`fetch`: restore this node to a restore point, into a folder beside its data, and prove what is there.
+"""The `fetch` operation: restore this node to a restore point in a separate directory, and verify the result.
 
-What is asked for stands in a file that root leaves in the state folder, and which is gone once it was read:
-{folder, tablespaces, point, timeline, label, stanza, group, addresses, and the `source` of another repository}.
+The request (see Job.request()) is {folder, tablespaces, point, timeline, label, stanza, group, addresses}, plus
+`source` for another cluster's repository.
 """
 
 import contextlib
@@ -15,61 +15,66 @@ from .trial import Trial
 
 
 def main(job):
-    # a backup that is being taken does not keep a restore waiting
+    # A separate lock, so that a running backup does not delay a restore.
     with job.locked("restore.lock"):
         request = job.request()
         if not request:
-            raise BackupFailed("[RESTORE_REQUEST_MISSING] nothing is asked for: another run took the request")
+            raise BackupFailed(
+                "[RESTORE_REQUEST_MISSING] the restore request is missing because another job consumed it; rerun"
+            )
         with repository(job, request) as pgbackrest:
             found = restored(job, pgbackrest, request)
     rows = sum(found["tables"].values())
-    return {
-        "text": f"[RESTORE_FETCH] {request['point']} is restored: {len(found['tables'])} tables, {rows} rows",
-        **found,
-    }
+    return {"text": f"[RESTORE_FETCH] restored {request['point']}: {len(found['tables'])} tables, {rows} rows", **found}
 
 
 def restored(job, pgbackrest, request):
-    """Restore into the folder, and return what Trial.count() found there. Without a point, to the end of the backup."""
+    """Restore into request["folder"] and return TemporaryServer.count(). Without a point, recovery stops at the end of
+    the backup.
+    """
     folder, point = request["folder"], request["point"]
     options = [f"--pg1-path={folder}", f"--set={request['label']}", f"--tablespace-map-all={request['tablespaces']}"]
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]
     options += [f"--target={point}", f"--target-timeline={request['timeline']}"] if point else []
-    options += ["--delta"] if _goes_on(folder) else []
+    options += ["--delta"] if _prepare_directory(folder) else []
     pgbackrest.call("restore", *options)
     try:
         with Trial(folder, job.binaries, job.path("trial"), job.deployment) as trial:
             found = trial.count()
-            _compare(found, request.get("group"))
+            _check_restored_node(found, request.get("group"))
             if "addresses" in request:
                 trial.settle(request["addresses"])
     except (client.Error, client.Absent) as error:
-        raise BackupFailed(f"[RESTORE_QUERY_FAILED] the restored server: {client.sentence(error)}") from error
+        raise BackupFailed(
+            f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.sentence(error)}"
+        ) from error
     return found
 
 
-def _compare(found, group):
+def _check_restored_node(found, group):
     if group not in (None, found["group"]):
         raise BackupFailed(
-            f"[RESTORE_WRONG_NODE_GROUP] what was restored is node group {found['group']}, and this is to be {group}"
+            f"[RESTORE_WRONG_NODE_GROUP] the restored data belongs to node group {found['group']}, expected group "
+            f"{group}"
         )
     if found["missing"]:
-        several = ", ".join(found["missing"][:5])
+        examples = ", ".join(found["missing"][:5])
         raise BackupFailed(
-            f"[BACKUP_SHARDS_MISSING] the backup lacks {len(found['missing'])} shards of this node, such as {several}"
+            f"[BACKUP_SHARDS_MISSING] the backup lacks {len(found['missing'])} shards of this node, including "
+            f"{examples}"
         )
 
 
-def _goes_on(folder):
-    """Whether a folder has the data of a restore that was killed; what is less than that is thrown away."""
-    has = set(os.listdir(folder))
-    if has & {"backup.manifest", "PG_VERSION"}:
-        # the server that ran there was killed with the run
+def _prepare_directory(folder):
+    """Return whether the directory holds an interrupted restore that --delta can resume; otherwise empty it."""
+    entries = set(os.listdir(folder))
+    if entries & {"backup.manifest", "PG_VERSION"}:
+        # The temporary server was killed together with the job.
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(folder, "postmaster.pid"))
         return True
-    for name in has:
+    for name in entries:
         path = os.path.join(folder, name)
         (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
     return False

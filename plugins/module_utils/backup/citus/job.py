@@ -1,4 +1,4 @@
-"""The job of a node of Citus: its repository is one of pgBackRest, its server is reached over the socket."""
+"""The backup job of a Citus node, which uses pgBackRest and connects over the Unix socket."""
 
 import contextlib
 
@@ -12,7 +12,7 @@ USER = "postgres"
 
 
 class Job(job.Job):
-    """`pgbackrest` is the stanza of the node."""
+    """A job whose `pgbackrest` attribute is bound to the node's stanza."""
 
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)
@@ -20,10 +20,12 @@ class Job(job.Job):
 
     @contextlib.contextmanager
     def database(self):
-        """Give a connection to the application's database on this node; what the server says becomes BackupFailed."""
+        """Yield a connection to the application's database on this node. Database errors become BackupFailed."""
         where = {"port": self.port, "socket_dir": SOCKETS, "user": USER, "database": self.deployment}
         try:
             with contextlib.closing(client.connect(where)) as connection:
                 yield connection
         except (client.Error, client.Absent) as error:
-            raise BackupFailed(f"[BACKUP_QUERY_FAILED] the server of this node: {client.sentence(error)}") from error
+            raise BackupFailed(
+                f"[BACKUP_QUERY_FAILED] cannot query the local node: {client.sentence(error)}"
+            ) from error

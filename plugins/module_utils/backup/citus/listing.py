@@ -1,4 +1,4 @@
-"""`list`: the restore points of the cluster, and the backups of its nodes that lead to them."""
+"""The `list` operation: list the cluster's restore points and each node's backups."""
 
 import contextlib
 import json
@@ -7,9 +7,9 @@ import os
 from ...host import atomic
 from ..pgbackrest import PgBackRest
 
-# Of the annotations that record restore points.
+# Prefix of the pgBackRest annotations that record restore points.
 PREFIX = "point."
-# A unit has a /tmp of its own. The settings name the other files there.
+# The unit has a private /tmp. The source's configuration file refers to this path.
 SOURCE = "/tmp/source"
 
 
@@ -25,10 +25,10 @@ def main(job):
 
 @contextlib.contextmanager
 def repository(job, request):
-    """Give pgBackRest with the stanza that a request means, of the node's own repository or of another cluster's.
+    """Yield a PgBackRest for the requested stanza, in this node's repository or in another cluster's.
 
-    That has its settings and files in `source`, {name: text}; here they lie where nobody else sees them, and are gone
-    with the unit.
+    request["source"] is {file name: content} of the other repository's configuration. The files are written to the
+    unit's private /tmp, which is deleted when the unit stops.
     """
     config, source = job.config, request.get("source") or {}
     if source:
@@ -40,20 +40,26 @@ def repository(job, request):
 
 
 def points(found):
-    """Return [{name, at, of, nodes}], the newest first: `of` is the coordinator's stanza; nodes as in point.make()."""
-    noted = {
+    """Return [{name, at, of, nodes}] from PgBackRest.info(), newest first.
+
+    `of` is the coordinator's stanza. See point.create_restore_point() for `nodes`.
+    """
+    records = {
         (stanza, name.removeprefix(PREFIX)): json.loads(value)
         for stanza, each in found.items()
         for backup in each["backup"]
         for name, value in (backup.get("annotation") or {}).items()
         if name.startswith(PREFIX)
     }
-    listed = [{"name": name, "of": stanza, **record} for (stanza, name), record in noted.items()]
+    listed = [{"name": name, "of": stanza, **record} for (stanza, name), record in records.items()]
     return sorted(listed, key=lambda each: each["at"], reverse=True)
 
 
 def backups(found):
-    """Return {stanza: [{label, type, at, timeline, lsn, bytes, error}]}, the newest last; consistent from `lsn` on."""
+    """Return {stanza: [{label, type, at, timeline, lsn, bytes, error}]} from PgBackRest.info(), oldest first.
+
+    `lsn` is the WAL position at which the backup becomes consistent.
+    """
     return {
         stanza: [
             {
@@ -63,7 +69,7 @@ def backups(found):
                 "timeline": int(backup["archive"]["stop"][:8], 16),
                 "lsn": backup["lsn"]["stop"],
                 "bytes": backup["info"]["size"],
-                # pages whose checksum was wrong
+                # Whether any page had an invalid checksum.
                 "error": bool(backup.get("error")),
             }
             for backup in each["backup"]

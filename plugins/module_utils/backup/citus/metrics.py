@@ -1,4 +1,4 @@
-"""What is reported of the backups of a node: what its stanza has, and how the last runs ended."""
+"""Prometheus metrics of a Citus node's backups and of the results of its last jobs."""
 
 from ...host import atomic
 from .. import shrink
@@ -6,36 +6,36 @@ from ..errors import BackupFailed
 from ..metrics import exposition, period
 
 PREFIX = "cistern_citus_backup_"
-# The deployment by its name in the metrics of the servers.
+# The deployment label, which must match the label of the server metrics.
 CLUSTER = "citus"
 METRICS = {
-    "timestamp_seconds": "When the newest backup of the node was taken.",
+    "timestamp_seconds": "Unix time of the node's newest backup.",
     "bytes": "Size of the database cluster in the newest backup.",
-    "previous_bytes": "Size of the database cluster in the backup before it.",
-    "backups": "Backups that the repository has of the node.",
-    "period_seconds": "How long it is from one backup to the next by its schedules.",
-    "run_timestamp_seconds": "When the last backup on this node began.",
-    "run_success": "Whether the last backup on this node was taken.",
-    "duration_seconds": "How long the last backup of this node took.",
-    "check_timestamp_seconds": "When it was last tried whether WAL arrives in the repository.",
-    "check_success": "Whether the WAL of this node arrived in the repository.",
-    "repository_reachable": "Whether the last run on this node reached the repository.",
-    "verify_run_timestamp_seconds": "When the last verification on this node began.",
+    "previous_bytes": "Size of the database cluster in the previous backup.",
+    "backups": "Number of backups of the node in the repository.",
+    "period_seconds": "Scheduled interval between backups.",
+    "run_timestamp_seconds": "Unix time at which the last backup job on this node started.",
+    "run_success": "Whether the last backup job on this node succeeded.",
+    "duration_seconds": "Duration of the last backup of this node.",
+    "check_timestamp_seconds": "Unix time of the last WAL archiving check.",
+    "check_success": "Whether the last WAL archiving check on this node succeeded.",
+    "repository_reachable": "Whether the last job on this node reached the repository.",
+    "verify_run_timestamp_seconds": "Unix time at which the last verification on this node started.",
     "verify_success": "Whether the last verification on this node could restore a backup.",
-    "verified_timestamp_seconds": "When a backup of this node was last restored and found whole; 0 is never.",
-    "verify_period_seconds": "How long it is from one verification to the next by its schedule.",
-    "point_timestamp_seconds": "When the newest restore point of the cluster was made; 0 is never.",
-    "point_run_timestamp_seconds": "When a restore point was last tried.",
-    "point_success": "Whether the last restore point could be made.",
+    "verified_timestamp_seconds": "Unix time of the last successful test restore of this node; 0 if never.",
+    "verify_period_seconds": "Scheduled interval between verifications.",
+    "point_timestamp_seconds": "Unix time of the cluster's newest restore point; 0 if there is none.",
+    "point_run_timestamp_seconds": "Unix time of the last attempt to create a restore point.",
+    "point_success": "Whether the last attempt to create a restore point succeeded.",
     "point_shrunk_ratio": "Fraction of the data left in the newest restore point after a sharp shrink; otherwise 1.",
-    "point_period_seconds": "How long it is from one restore point to the next by its schedule.",
+    "point_period_seconds": "Scheduled interval between restore points.",
 }
 
 
 def report(job, **runs):
-    """Remember how runs ended (run, check, verify, point), write the metrics, and return the newest backup.
+    """Save job results (run, check, verify, point) and write the metrics.
 
-    None is that there is none, or that the repository does not tell.
+    Return the newest backup, or None if there is none or the repository is unreachable.
     """
     known = job.remembered()
     facts: dict = {name: {**known.get(name, {}), **each} for name, each in runs.items()}
@@ -45,7 +45,7 @@ def report(job, **runs):
     if facts["reachable"]:
         try:
             found = job.pgbackrest.info().get(job.stanza, {}).get("backup", [])
-            # one of an old pgBackRest has no word on errors
+            # Old pgBackRest versions omit "error".
             facts["backups"] = [
                 {key: each.get(key) for key in ("label", "type", "timestamp", "info", "error")} for each in found
             ]
@@ -66,7 +66,7 @@ def report(job, **runs):
 
 
 def values(facts, periods, coordinates):
-    """Return {metric: value}; one that nobody knows is None. Pure."""
+    """Return {metric: value}, with None for unknown values. Pure."""
     run, check, verify, point = (facts.get(name, {}) for name in ("run", "check", "verify", "point"))
     previous, newest = [*[{}, {}], *facts.get("backups", [])][-2:]
     return {

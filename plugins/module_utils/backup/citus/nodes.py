@@ -1,4 +1,4 @@
-"""The other nodes of the cluster, as the program of a backup asks them: over connections like those of Citus itself."""
+"""Queries and locks on the other nodes of the cluster, with the connection settings that Citus itself uses."""
 
 import contextlib
 import json
@@ -7,16 +7,16 @@ import time
 from ...citus import client
 from ..errors import BackupFailed
 
-# One node is backed up at a time, for which it has this lock on the coordinator.
+# The advisory lock on the coordinator that allows one backup at a time.
 ALONE = "pg_catalog.hashtext('cistern backup')"
 ALONE_SECONDS = 12 * 3600
-# Since then a restore point locks the metadata of all nodes by itself (Citus, pull request 8352).
+# From this major version, a restore point locks the metadata of all nodes (Citus pull request 8352).
 LOCKS_ALL_NODES = 14
 LOCK_SECONDS = 300
 
 
 def connect(local, address, port, database):
-    """Return a connection to another node, by the certificate of this one."""
+    """Connect to another node with this node's certificate. `local` is a connection to this node."""
     import psycopg2
 
     settings = psycopg2.extensions.parse_dsn(
@@ -44,31 +44,31 @@ def connect_coordinator(job, local):
 
 @contextlib.contextmanager
 def alone(job):
-    """Wait until no other node is backed up, on the coordinator's word, and give '' or why nobody could be asked."""
+    """Hold the cluster's backup lock. Yield '', or a warning if the coordinator is unreachable."""
     with contextlib.ExitStack() as stack:
         local = stack.enter_context(job.database())
         try:
             coordinator = connect_coordinator(job, local)
             stack.callback(coordinator.close)
             coordinator.autocommit = True
-            _wait_alone(coordinator)
+            _acquire_backup_lock(coordinator)
         except client.Error as error:
-            # a node is worth a backup also where the others are gone
-            yield f"[BACKUP_COORDINATOR_UNREACHABLE] the coordinator did not answer: {client.sentence(error)}"
+            # Back up the node even if the rest of the cluster is down.
+            yield f"[BACKUP_COORDINATOR_UNREACHABLE] cannot reach the coordinator: {client.sentence(error)}"
             return
         yield ""
 
 
-def _wait_alone(coordinator):
+def _acquire_backup_lock(coordinator):
     until = time.monotonic() + ALONE_SECONDS
     while not client.value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({ALONE})"):
         if time.monotonic() > until:
-            raise BackupFailed("[BACKUP_CLUSTER_LOCK_TIMEOUT] the backup of another node does not end")
+            raise BackupFailed("[BACKUP_CLUSTER_LOCK_TIMEOUT] timed out waiting for the backup of another node")
         time.sleep(2)
 
 
 def on_all(connection, command):
-    """Run a command with one value in JSON on every node; return {(address, port): (group, value)}."""
+    """Run a query that returns one JSON value on every node. Return {(address, port): (group, value)}."""
     rows = client.rows(
         connection,
         "SELECT nodename, nodeport, groupid, success, result FROM pg_catalog.run_command_on_all_nodes(%s)"
@@ -78,7 +78,7 @@ def on_all(connection, command):
     for row in rows:
         if not row["success"]:
             raise BackupFailed(
-                f"[BACKUP_NODE_UNREACHABLE] {row['nodename']} {row['nodeport']} does not answer: "
+                f"[BACKUP_NODE_UNREACHABLE] cannot query {row['nodename']} {row['nodeport']}: "
                 f"{' '.join(row['result'].split())}"
             )
     return {(row["nodename"], row["nodeport"]): (row["groupid"], json.loads(row["result"])) for row in rows}
@@ -86,9 +86,10 @@ def on_all(connection, command):
 
 @contextlib.contextmanager
 def writes_paused(connection, database):
-    """Let transactions over several nodes wait that were begun at a worker, as the coordinator lets those of its own.
+    """Block the commits of distributed transactions that started on a worker.
 
-    Before Citus 14.0 a restore point locks the coordinator alone, and such a transaction may lie half on either side.
+    Before Citus 14.0, a restore point locks only the coordinator, so such a transaction could be committed before the
+    point on one node and after it on another.
     """
     version = client.value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     workers = client.rows(
@@ -101,17 +102,17 @@ def writes_paused(connection, database):
             other = connect(connection, worker["nodename"], worker["nodeport"], database)
             stack.callback(other.close)
             client.run(other, "SET LOCAL lock_timeout = '2s'")
-            # where each such transaction notes itself before it commits; it ends with the connection
+            # Each distributed transaction writes this table before it commits. Closing the connection unlocks it.
             client.run(other, "LOCK TABLE pg_catalog.pg_dist_transaction IN EXCLUSIVE MODE")
         yield
 
 
-def patiently(take):
-    """Take a lock that others hold for a moment; all wait behind whoever waits for it, so it is tried again instead."""
+def patiently(acquire):
+    """Call `acquire` again after each lock timeout. One long wait would block all sessions queued behind it."""
     until = time.monotonic() + LOCK_SECONDS
     while True:
         try:
-            return take()
+            return acquire()
         except client.Error as error:
             if getattr(error, "pgcode", "") != "55P03" or time.monotonic() > until:  # lock_not_available
                 raise

@@ -1,7 +1,7 @@
-"""`point`: a restore point, one moment that all nodes have in common, and what a restore to it needs to know.
+"""The `point` operation: create a restore point, to which all nodes can be restored consistently.
 
-It counts when the WAL of every node up to it is in the repository. Which there are stands beside the backups of the
-coordinator, as annotations of its newest full one: who has the repository has the list.
+A point is valid once every node has archived its WAL up to it. Points are recorded as annotations of the coordinator's
+newest full backup, so the repository alone is enough to list them.
 """
 
 import contextlib
@@ -15,11 +15,11 @@ from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention
 from .listing import PREFIX
 
-# It stands before the = of an annotation, and PostgreSQL takes no longer one.
+# The name is an annotation key, so it cannot contain "=". PostgreSQL allows 63 characters.
 NAME = r"(?!(latest|former)$)[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
-# How long a node may take to put its WAL into the repository.
+# How long to wait for WAL archiving.
 ARCHIVE_SECONDS = 900
-# The timeline, an LSN that is surely before the point, and how the timeline came about.
+# The timeline, its history, and an LSN that precedes the restore point.
 BEFORE = """SELECT pg_catalog.json_build_object('timeline', timeline, 'lsn', pg_catalog.pg_current_wal_insert_lsn(),
     'history', pg_catalog.pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true)) FROM
     (SELECT pg_catalog.substr(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 1, 8) AS timeline) AS now"""
@@ -34,7 +34,7 @@ SIZES = """SELECT pg_catalog.json_build_array(
     pg_catalog.pg_stat_file(pg_catalog.pg_relation_filepath(c.oid), true) AS file
     WHERE t.relpersistence = 'p' AND NOT (s.n_live_tup = 0 AND s.n_tup_del >= greatest(t.reltuples, 1))"""
 SWITCH = "SELECT pg_catalog.to_json(pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal()))"
-# The oldest segment that waits for the repository.
+# The oldest WAL segment that is not yet archived.
 WAITS = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(name, 24)), ''))
     FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"""
 
@@ -43,61 +43,66 @@ def main(job):
     with job.locked("point.lock"):
         at = time.time()
         request = job.request()
-        given = request.get("name")
-        name = given or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
-        _is_new(job, name)
+        requested_name = request.get("name")
+        name = requested_name or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
+        _validate_name(job, name)
         try:
-            if given:
-                # it may be in the WAL of some nodes when this run has failed
+            if requested_name:
+                # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
                 job.remember(names=[*job.remembered().get("names", []), name])
             with job.database() as connection:
                 record = make(job, connection, name, at)
             if job.deployment in request.get("confirm", ()):
                 record["accepted"] = True
             job.remember(points={**job.remembered().get("points", {}), name: record})
-            noted = annotate(job)
+            is_listed = annotate(job)
             drop = retention.publish(job)
         except (BackupFailed, OSError):
             metrics.report(job, point={"ok": False, "at": at})
             raise
         metrics.report(job, point={"ok": True, "at": at, "made": at, "name": name, "drop": drop})
     seconds = time.time() - at
-    later = (
-        "" if noted else "; [BACKUP_POINT_LISTING_DEFERRED] it is listed when the backup has ended that is being taken"
+    deferral = (
+        "" if is_listed else "; [BACKUP_POINT_LISTING_DEFERRED] it will be listed after the running backup finishes"
     )
     return {
         "text": (
-            f"[BACKUP_CREATE_RESTORE_POINT] restore point {name} on {len(record['nodes'])} nodes in {seconds:.1f} "
-            f"s{later}"
+            f"[BACKUP_CREATE_RESTORE_POINT] created restore point {name} on {len(record['nodes'])} nodes in "
+            f"{seconds:.1f} s{deferral}"
         ),
         "name": name,
         "warning": retention.describe_shrink(job, name, drop) if drop else "",
     }
 
 
-def _is_new(job, name):
-    """Refuse a name that there is: a restore ends at the first point of it, which may be another one on each node."""
+def _validate_name(job, name):
+    """Reject an invalid or used name. Recovery stops at the first point with a name, which could differ by node."""
     if not re.fullmatch(NAME, name):
         raise BackupFailed(
-            f"[BACKUP_POINT_NAME_INVALID] {name!r} is no name of a restore point; write up to 63 letters, "
-            "digits, dots, - and _"
+            f"[BACKUP_POINT_NAME_INVALID] {name!r} is not a valid restore point name; use up to 63 letters, digits, "
+            "dots, - and _"
         )
-    noted = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
+    annotations = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
     known = job.remembered()
-    if name in [*known.get("points", {}), *known.get("names", [])] or any(f"{PREFIX}{name}" in each for each in noted):
-        raise BackupFailed(f"[BACKUP_POINT_EXISTS] there is a restore point {name}; write another name")
+    if name in [*known.get("points", {}), *known.get("names", [])] or any(
+        f"{PREFIX}{name}" in each for each in annotations
+    ):
+        raise BackupFailed(f"[BACKUP_POINT_EXISTS] restore point {name} already exists; choose another name")
 
 
 def make(job, connection, name, at):
-    """Make the point, wait until its WAL is in the repository, and return {at, sizes, nodes: {group: [...]}}."""
+    """Create the restore point and wait until its WAL is archived.
+
+    Return {at, sizes: {stanza: [bytes, shards]}, nodes: {group: [stanza, timeline, LSN, timeline history]}}.
+    """
     client.run(connection, "SET lock_timeout = '2s'")
     before = nodes.on_all(connection, BEFORE)
     stanzas = {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
     if unknown:
         raise BackupFailed(
-            f"[BACKUP_UNKNOWN_NODE] the inventory has no {' and no '.join(unknown)}, which the cluster has: "
-            "it has no backup"
+            f"[BACKUP_UNKNOWN_NODE] cannot create a restore point: node {', '.join(unknown)} is not in the inventory "
+            "and has no backup"
         )
     nodes.patiently(lambda: _create(job, connection, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
@@ -119,7 +124,7 @@ def _create(job, connection, name):
 
 
 def ancestry(history):
-    """Return [[timeline, LSN at which it was left], ...] of the text of a .history file."""
+    """Parse a timeline history file into [[timeline, LSN of the switch to the next timeline], ...]."""
     lines = [line.split("\t") for line in history.splitlines() if line.strip() and not line.startswith("#")]
     return [[int(timeline), lsn] for timeline, lsn, *_why in lines]
 
@@ -134,14 +139,14 @@ def _wait_archived(connection, segments):
         if time.monotonic() > until:
             names = " and ".join(address for address, _port in late)
             raise BackupFailed(
-                f"[BACKUP_WAL_ARCHIVE_TIMEOUT] the WAL of {names} does not get into the repository; "
-                "the log of the server says why"
+                f"[BACKUP_WAL_ARCHIVE_TIMEOUT] timed out waiting for WAL archiving on {names}; check the PostgreSQL "
+                "log there"
             )
         time.sleep(0.5)
 
 
 def annotate(job):
-    """Note the points that are not noted yet beside the newest full backup; False where that has to wait."""
+    """Record pending restore points as annotations of the newest full backup. Return False if that must wait."""
     points = job.remembered().get("points", {})
     full = [each for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", []) if each["type"] == "full"]
     if not points or not full:

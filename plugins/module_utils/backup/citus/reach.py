@@ -1,8 +1,8 @@
-"""Which backup of a node leads to a restore point. Pure."""
+"""Select the base backup from which a node can be recovered to a restore point. Pure."""
 
 from .. import shrink
 
-# The clocks of two nodes may differ by this.
+# Tolerated clock skew between nodes.
 CLOCK_SECONDS = 600
 
 
@@ -13,18 +13,18 @@ def position(lsn):
 
 
 def backup_for(node, backups, at):
-    """Return the newest backup that a node's WAL leads from to the point of this time, None where there is none.
+    """Return the newest backup from which WAL replay reaches the restore point created at `at`, or None.
 
-    `node` is [stanza, timeline, LSN, [[timeline, LSN at which it was left], ...]]. A backup has to be consistent before
-    the point, on the point's own timeline or on one that this came from, before it was left. A node that was set up
-    anew counts from the beginning, so one that was taken later does not lead there, whatever its LSN.
+    `node` is [stanza, timeline, LSN, [[timeline, LSN of the switch], ...]]. The backup must become consistent before
+    the point, on the point's timeline or on an ancestor before the switch. A reinstalled node restarts its LSNs, so
+    backups taken after the point are excluded regardless of their LSN.
     """
     _stanza, timeline, lsn, history = node
-    until = {**{each: position(left) for each, left in history}, timeline: position(lsn)}
-    before = [each for each in backups if each["at"] <= at + CLOCK_SECONDS and each["timeline"] in until]
-    reach = [each for each in before if position(each["lsn"]) <= until[each["timeline"]]]
-    # one with damaged pages is better than none
-    return max(reach, key=lambda each: (not each.get("error"), each["at"]), default=None)
+    last_positions = {**{each: position(switch_lsn) for each, switch_lsn in history}, timeline: position(lsn)}
+    before = [each for each in backups if each["at"] <= at + CLOCK_SECONDS and each["timeline"] in last_positions]
+    candidates = [each for each in before if position(each["lsn"]) <= last_positions[each["timeline"]]]
+    # Use a backup with checksum errors only if there is no other.
+    return max(candidates, key=lambda each: (not each.get("error"), each["at"]), default=None)
 
 
 def find_shrunk_points(points):

@@ -1,4 +1,4 @@
-"""`stanza`: make the place of this node in the repository, and see that its WAL arrives there."""
+"""The `stanza` operation: create this node's pgBackRest stanza and test WAL archiving."""
 
 import time
 
@@ -6,35 +6,34 @@ from ..errors import BackupFailed, NotReachable, OtherCluster
 from ..pgbackrest import LOCKED, Failure
 from . import metrics
 
-# archive_mode waits for a restart (error.yaml of pgBackRest)
+# pgBackRest's exit code while archive_mode is off, pending a restart (its error.yaml).
 NO_ARCHIVE = 87
 
 
 def main(job):
     at, request = time.time(), job.request()
     try:
-        text = _made(job, request.get("upgrade"))
+        text = _ensure_stanza(job, request.get("upgrade"))
     except (BackupFailed, OSError) as error:
         metrics.report(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
         raise
     return {"text": text}
 
 
-def _made(job, upgrade):
+def _ensure_stanza(job, upgrade):
     try:
         job.pgbackrest.call("stanza-create")
     except OtherCluster as error:
         if not upgrade:
             config, stanza = job.config, job.stanza
             raise BackupFailed(
-                "[BACKUP_STANZA_MISMATCH] the repository has backups of another database cluster as "
-                f"{stanza}: bring them back with"
-                " playbooks/citus_restore.yml, or begin anew beside them: sudo -u postgres pgbackrest"
-                f" --config={config} --stanza={stanza} stanza-upgrade"
+                f"[BACKUP_STANZA_MISMATCH] stanza {stanza} contains backups of a different database cluster. Restore "
+                "them with playbooks/citus_restore.yml, or keep them and start new backups with: sudo -u postgres "
+                f"pgbackrest --config={config} --stanza={stanza} stanza-upgrade"
             ) from error
         job.pgbackrest.call("stanza-upgrade")
     except Failure as error:
-        if error.code != LOCKED:  # a backup is being taken, so it is there
+        if error.code != LOCKED:  # A running backup holds the lock, so the stanza exists.
             raise
     try:
         job.pgbackrest.call("check")
@@ -42,6 +41,7 @@ def _made(job, upgrade):
         if error.code != NO_ARCHIVE:
             raise
         return (
-            f"[BACKUP_ARCHIVING_NEEDS_RESTART] {job.shown} takes the WAL of {job.stanza} when its server has restarted"
+            f"[BACKUP_ARCHIVING_NEEDS_RESTART] WAL archiving of {job.stanza} to {job.shown} starts after the server "
+            "restarts"
         )
-    return f"[BACKUP_WAL_ARCHIVING_OK] {job.shown} takes the WAL of {job.stanza}"
+    return f"[BACKUP_WAL_ARCHIVING_OK] WAL archiving of {job.stanza} to {job.shown} works"

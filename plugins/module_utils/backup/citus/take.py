@@ -1,4 +1,4 @@
-"""`full`, `differential`: a backup of this node, when the coordinator has no other one at it."""
+"""The `full` and `differential` operations: back up this node while no other node is being backed up."""
 
 import time
 
@@ -14,27 +14,29 @@ def main(job):
 
 
 def take(job):
-    """Take one; the lock of the node is held."""
-    begun = time.time()
+    """Take a backup, apply retention and update the metrics. The caller holds the node's lock."""
+    job_start = time.time()
     try:
         with nodes.alone(job) as note:
-            began = time.time()
-            # without a full one before it, a differential one is full
+            backup_start = time.time()
+            # pgBackRest turns a differential backup into a full one if there is no full backup yet.
             job.pgbackrest.call("backup", f"--type={KINDS[job.verb]}", "--no-expire-auto")
         if job.coordinates:
             with job.locked("point.lock"):
                 point.annotate(job)
         deferred = retention.expire(job)
     except (BackupFailed, OSError) as error:
-        metrics.report(job, run={"ok": False, "at": begun, "reachable": not isinstance(error, NotReachable)})
+        metrics.report(job, run={"ok": False, "at": job_start, "reachable": not isinstance(error, NotReachable)})
         raise
-    newest = metrics.report(job, run={"ok": True, "at": begun, "seconds": time.time() - began, "reachable": True})
+    newest = metrics.report(
+        job, run={"ok": True, "at": job_start, "seconds": time.time() - backup_start, "reachable": True}
+    )
     size = f"{newest['info']['size'] / (1 << 20):.0f} MiB as {newest['label']}" if newest else "unknown"
     if newest and newest.get("error"):
-        metrics.report(job, run={"ok": False, "at": begun})
+        metrics.report(job, run={"ok": False, "at": job_start})
         raise Damaged(
-            f"[BACKUP_PAGE_CHECKSUM_ERRORS] {newest['label']} is taken, "
-            "and has pages whose checksum is wrong: look at the disk of this node"
+            f"[BACKUP_PAGE_CHECKSUM_ERRORS] backup {newest['label']} completed, but has pages with invalid checksums; "
+            "check this node's disk"
         )
-    text = f"[BACKUP_CREATE] {job.stanza} is backed up, {size}, in {time.time() - began:.1f} s"
+    text = f"[BACKUP_CREATE] backed up {job.stanza}, {size}, in {time.time() - backup_start:.1f} s"
     return {"text": "; ".join(filter(None, (text, note, deferred))), "label": newest["label"] if newest else ""}

@@ -1,7 +1,7 @@
-"""A restored node, brought to a restore point by a server that reaches nobody, and left as a server that was stopped.
+"""An isolated temporary server that recovers a restored node to a restore point and then shuts down cleanly.
 
-The data of a Citus node knows where the others are. A server with Citus in it would ask them as soon as it runs, and
-settle transactions that are prepared there: this one runs without Citus, without a port, without subscriptions.
+Citus metadata contains the addresses of the other nodes. With Citus loaded, the server would connect to them and
+resolve their prepared transactions. It therefore runs without Citus, TCP or subscriptions.
 """
 
 import contextlib
@@ -16,13 +16,13 @@ from ...citus import client
 from ..errors import BackupFailed
 from .job import USER
 
-# What a restore writes into postgresql.auto.conf, which nobody needs afterwards.
+# Settings that pgBackRest writes to postgresql.auto.conf for recovery only.
 OF_RECOVERY = (
     *("restore_command", "recovery_target", "recovery_target_name"),
     *("recovery_target_action", "recovery_target_timeline"),
 )
 PORT = 5432
-# Tables of the application, shards among them. Rows are counted of those that need no library: ordinary ones in a heap.
+# The application's tables, including shards. Only heap tables are counted, because others may need an extension.
 TABLES = """SELECT c.oid::regclass::text AS name, c.relname AS table, c.relkind = 'r' AND a.amname = 'heap' AS counts
     FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
     LEFT JOIN pg_catalog.pg_am a ON a.oid = c.relam
@@ -36,7 +36,9 @@ SHARDS = """SELECT s.shardid AS id, s.logicalrelid::regclass::text AS of,
 
 
 class Trial:
-    """The server of a restored folder; `bin` has the programs of PostgreSQL, `work` is for its socket and settings."""
+    """A server on a restored data directory. `binaries` is PostgreSQL's bin directory; `work` holds the socket and
+    configuration.
+    """
 
     def __init__(self, folder, binaries, work, database):
         self.folder, self._binaries, self._work, self._database = folder, binaries, work, database
@@ -54,8 +56,8 @@ class Trial:
                 file.write(text)
         self._log = os.path.join(self._work, "log")
         with open(self._log, "w", encoding="utf-8") as log:
-            words = [os.path.join(self._binaries, "postgres"), "-D", self.folder, "-c", f"config_file={path}"]
-            self._server = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/")
+            command = [os.path.join(self._binaries, "postgres"), "-D", self.folder, "-c", f"config_file={path}"]
+            self._server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/")
         try:
             self._wait_promoted()
         except BaseException:
@@ -65,13 +67,13 @@ class Trial:
 
     def __exit__(self, *_):
         if self._server.poll() is None:
-            # fast: it ends its sessions and writes everything down
+            # Fast shutdown, which ends with a checkpoint.
             self._server.send_signal(signal.SIGINT)
         self._server.wait()
         shutil.rmtree(self._work, ignore_errors=True)
 
     def _settings(self):
-        yields = {
+        settings = {
             "data_directory": self.folder,
             "hba_file": os.path.join(self._work, "hba.conf"),
             "ident_file": os.path.join(self._work, "ident.conf"),
@@ -83,13 +85,13 @@ class Trial:
             "hot_standby": "off",
             "autovacuum": "off",
             "jit": "off",
-            # the new timeline is put into the repository by the server that goes on with this folder
+            # Keep the new timeline's WAL, so that the real server can archive it later.
             "archive_mode": "on",
             "archive_command": "",
             "wal_level": "logical",
             **_limits(self._binaries, self.folder),
         }
-        return "".join(f"{name} = '{value}'\n" for name, value in yields.items())
+        return "".join(f"{name} = '{value}'\n" for name, value in settings.items())
 
     def _wait_promoted(self):
         while True:
@@ -101,15 +103,15 @@ class Trial:
             time.sleep(0.3)
 
     def database(self, name=None):
-        """Return a connection, which closes at the end of a with statement."""
+        """Return a context manager that yields a connection and closes it."""
         where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
         return contextlib.closing(client.connect(where))
 
     def settle(self, addresses):
-        """Take away what leads elsewhere: recovery, subscriptions, and the addresses of the nodes, for these.
+        """Reset the recovery settings, disable subscriptions and update the node addresses.
 
-        `addresses` are {group: [address, port]}. The tables of Citus are written as such: its own functions would ask
-        the other nodes.
+        `addresses` is {group: [address, port]}. The Citus catalogs are updated directly, because the Citus functions
+        would connect to the other nodes.
         """
         with self.database("postgres") as connection:
             for name in OF_RECOVERY:
@@ -117,7 +119,7 @@ class Trial:
             databases = client.rows(connection, "SELECT datname AS name FROM pg_catalog.pg_database WHERE datallowconn")
         for row in databases:
             with self.database(row["name"]) as connection:
-                _unsubscribe(connection)
+                _disable_subscriptions(connection)
         with self.database() as connection:
             client.run(connection, "SET session_replication_role = replica")
             known = client.rows(connection, "SELECT nodeid, groupid, nodename, nodeport FROM pg_catalog.pg_dist_node")
@@ -125,7 +127,7 @@ class Trial:
             if all(wanted.get(row["groupid"]) == (row["nodename"], row["nodeport"]) for row in known):
                 return
             client.run(connection, "DELETE FROM pg_catalog.pg_dist_poolinfo")
-            # two nodes may have changed places
+            # Use temporary names first, because two nodes may have swapped addresses.
             client.run(connection, "UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
             for group, (address, port) in wanted.items():
                 client.run(
@@ -136,7 +138,7 @@ class Trial:
                 )
 
     def count(self):
-        """Return {group, tables: {name: rows}, missing: [shard, ...]} of what was restored; each row is read for it."""
+        """Count all restored rows. Return {group, tables: {name: rows}, missing: [shard name, ...]}."""
         with self.database() as connection:
             shards = {str(row["id"]): row for row in client.rows(connection, SHARDS)}
             tables: dict = {}
@@ -149,18 +151,18 @@ class Trial:
                     rows = client.value(connection, f"SELECT pg_catalog.count(*) FROM {row['name']}")
                     tables[name] = tables.get(name, 0) + rows
             group = client.value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
-        lacks = [
+        missing = [
             f"{client.short(each['of'])}_{number}"
             for number, each in shards.items()
             if each["here"] and number not in found
         ]
-        return {"group": group, "tables": tables, "missing": lacks if found else []}
+        return {"group": group, "tables": tables, "missing": missing if found else []}
 
 
-def _unsubscribe(connection):
-    """Let no subscription go on: its slot is elsewhere, and that of a shard which was moving is gone."""
-    of_here = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
-    query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {of_here}"
+def _disable_subscriptions(connection):
+    """Disable all subscriptions. Their slots are on other servers, and those of shard moves no longer exist."""
+    in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
+    query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"
     for row in client.rows(connection, query):
         client.run(connection, f"ALTER SUBSCRIPTION {row['name']} DISABLE")
         if row["subname"].startswith("citus_"):
@@ -168,7 +170,7 @@ def _unsubscribe(connection):
 
 
 def _limits(binaries, folder):
-    """Return the settings that a server needs as high as they were, by what its data says of them."""
+    """Return the max_* settings from pg_controldata. Recovery needs values at least as high."""
     names = {
         "max_connections": "max_connections",
         "max_worker_processes": "max_worker_processes",
@@ -176,11 +178,11 @@ def _limits(binaries, folder):
         "max_prepared_xacts": "max_prepared_transactions",
         "max_locks_per_xact": "max_locks_per_transaction",
     }
-    words = [os.path.join(binaries, "pg_controldata"), folder]
-    shown = subprocess.run(words, capture_output=True, text=True, check=True, env={"LC_ALL": "C"}).stdout
+    command = [os.path.join(binaries, "pg_controldata"), folder]
+    output = subprocess.run(command, capture_output=True, text=True, check=True, env={"LC_ALL": "C"}).stdout
     return {
         names[name]: value
-        for name, value in re.findall(r"^(max_\w+) setting:\s+(\d+)$", shown, re.MULTILINE)
+        for name, value in re.findall(r"^(max_\w+) setting:\s+(\d+)$", output, re.MULTILINE)
         if name in names
     }
 
@@ -189,7 +191,7 @@ def _reason(log):
     with open(log, encoding="utf-8", errors="replace") as file:
         lines = re.findall(r"(?:FATAL|PANIC|ERROR):  (.*)", file.read())
     lines = [line for line in lines if "the database system is" not in line]
-    text = (lines or ["it says nothing"])[-1]
+    text = (lines or ["no error was logged"])[-1]
     if "recovery ended before configured recovery target" in text:
-        return "[RESTORE_WAL_INCOMPLETE] the WAL in the repository does not reach the restore point"
-    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the restored server ended: {text}"
+        return "[RESTORE_WAL_INCOMPLETE] the archived WAL ends before the restore point"
+    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server exited during recovery: {text}"

@@ -1,4 +1,4 @@
-"""`verify`: restore this node to the newest restore point, beside its data, count what is there, and throw it away."""
+"""The `verify` operation: test-restore this node to the newest restore point, count the rows and delete the copy."""
 
 import os
 import shutil
@@ -9,7 +9,7 @@ from . import listing, metrics, nodes
 from .fetch import restored
 from .reach import backup_for
 
-# What must stay free beside a copy, in bytes.
+# Bytes that must remain free after the test restore.
 SPARE = 1 << 30
 
 
@@ -20,7 +20,7 @@ def main(job):
     with job.locked("restore.lock"):
         try:
             with nodes.alone(job):
-                text = _verified(job, folder)
+                text = _verify_newest(job, folder)
         except (BackupFailed, OSError) as error:
             reached = not isinstance(error, NotReachable)
             metrics.report(job, verify={"at": at, **({"ok": False} if reached else {}), "reachable": reached})
@@ -32,33 +32,36 @@ def main(job):
     return {"text": f"{text}, in {time.time() - at:.1f} s"}
 
 
-def _verified(job, folder):
+def _verify_newest(job, folder):
     found = job.pgbackrest.info()
     backups = listing.backups(found).get(job.stanza, [])
     if not backups:
-        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] there is no backup of this node yet")
+        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] this node has no backup yet")
     for point in listing.points(found):
         for node in point["nodes"].values():
             backup = backup_for(node, backups, point["at"]) if node[0] == job.stanza else None
             if backup:
-                return _restored(job, folder, backup, {"point": point["name"], "timeline": node[1]})
-    # a folder of each machine by itself has no points on a worker
-    return _restored(job, folder, backups[-1], {"point": ""})
+                return _run_test_restore(job, folder, backup, {"point": point["name"], "timeline": node[1]})
+    # With a local repository on each host, workers do not have the list of restore points.
+    return _run_test_restore(job, folder, backups[-1], {"point": ""})
 
 
-def _restored(job, folder, backup, target):
-    beside = os.path.dirname(folder)
-    free = shutil.disk_usage(beside).free
+def _run_test_restore(job, folder, backup, target):
+    parent = os.path.dirname(folder)
+    free = shutil.disk_usage(parent).free
     if free < backup["bytes"] + SPARE:
         raise BackupFailed(
-            f"[BACKUP_NO_SPACE] {beside} has {free >> 20} MiB free, "
-            f"and the restored node takes {backup['bytes'] >> 20} MiB: make room,"
-            " or write verify: '' into citus_backup, and try it elsewhere"
+            f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
+            f"{backup['bytes'] >> 20} MiB. Free disk space, or set verify: '' in citus_backup and test restores on "
+            "another host"
         )
     shutil.rmtree(folder, ignore_errors=True)
     for path in (folder, f"{folder}.tablespaces"):
         os.makedirs(path, mode=0o700, exist_ok=True)
     request = {"folder": folder, "tablespaces": f"{folder}.tablespaces", "label": backup["label"], **target}
     tables = restored(job, job.pgbackrest, request)["tables"]
-    until = f" to {target['point']}" if target["point"] else ""
-    return f"[BACKUP_VERIFY] {backup['label']} is restored{until}: {len(tables)} tables, {sum(tables.values())} rows"
+    target_text = f" to {target['point']}" if target["point"] else ""
+    return (
+        f"[BACKUP_VERIFY] test restore of {backup['label']}{target_text} succeeded: {len(tables)} tables, "
+        f"{sum(tables.values())} rows"
+    )

@@ -1,8 +1,8 @@
-"""A copy of an append-only file with times in it, to go back to a moment between two backups.
+"""Copy and truncate the append-only file (AOF) for point-in-time recovery.
 
-From Redis 7.0 on it is a folder: a manifest names a base and what was appended since. With aof-timestamp-enabled the
-server notes the second before what it appends then, and redis-check-aof cuts a copy there. It cuts the last part alone,
-so the way back ends where the file was last rewritten.
+Since Redis 7.0, the AOF is a directory whose manifest lists a base file and incremental files. With
+aof-timestamp-enabled, redis-check-aof can truncate a copy at a given second. It truncates only the last file, so
+recovery reaches back only to the last AOF rewrite.
 """
 
 import os
@@ -21,10 +21,9 @@ _BLOCK = 1 << 20
 
 
 def copy(job, folder):
-    """Copy the append-only file of the instance into a folder; return {aof_since, aof_until, aof_bytes}, {} for none.
+    """Copy the instance's AOF into a directory. Return {aof_since, aof_until, aof_bytes}, or {} if it is not backed up.
 
-    The times are seconds since the epoch by the server's clock. The server may rewrite its file meanwhile: then the
-    parts are others, and the copy is made anew.
+    Times are Unix times from the server's clock. The copy is repeated if the server rewrites the AOF meanwhile.
     """
     if not job.aof:
         return {}
@@ -39,27 +38,28 @@ def copy(job, folder):
                 shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
             if _manifest(source, job.aof["file"]) == manifest:
                 break
-        except FileNotFoundError:  # it was rewritten, and the former part is gone
+        except FileNotFoundError:  # A rewrite deleted the file.
             continue
     else:
         raise BackupFailed(
-            f"[BACKUP_AOF_UNSTABLE] the server rewrites {source} again and again; see auto-aof-rewrite-percentage"
+            f"[BACKUP_AOF_UNSTABLE] the server rewrote {source} during every copy attempt; raise "
+            "auto-aof-rewrite-percentage"
         )
-    # the manifest last, as the server has it: what it names is there
+    # Like the server, write the manifest last, so that every file it lists exists.
     name = f"{job.aof['file']}.manifest"
     shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
-    # the last command may be there by half
-    _run("--fix", os.path.join(to, name))
-    return {**_times(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_size, _files(to)))}
+    # The last command may be incomplete.
+    _run_check_aof("--fix", os.path.join(to, name))
+    return {**_read_time_range(os.path.join(to, manifest[-1])), "aof_bytes": sum(map(_size, _list_files(to)))}
 
 
 def _manifest(folder, name):
-    """Return the names of the parts, the last one last."""
+    """Return the file names in the AOF manifest, oldest first."""
     with open(os.path.join(folder, f"{name}.manifest"), encoding="utf-8") as file:
         return [re.match(r'file "?([^" ]+)"? seq', line)[1] for line in file if line.startswith("file ")]  # type: ignore[index]
 
 
-def _files(folder):
+def _list_files(folder):
     return [os.path.join(folder, name) for name in os.listdir(folder)]
 
 
@@ -67,8 +67,8 @@ def _size(path):
     return os.path.getsize(path)
 
 
-def _times(path):
-    """Return {aof_since, aof_until} of the times in a part, {} where it has none."""
+def _read_time_range(path):
+    """Return {aof_since, aof_until} of an AOF file, or {} if it has no timestamps."""
     times: list = []
     with open(path, "rb") as file:
         rest = b""
@@ -79,18 +79,18 @@ def _times(path):
 
 
 def check(folder):
-    """Raise where the copy in the folder of a backup is not whole; there may be none."""
+    """Raise Damaged if the backup directory contains a corrupt AOF."""
     path = _manifest_path(folder)
     if path:
-        _run(path)
+        _run_check_aof(path)
 
 
 def cut(folder, moment):
-    """Cut the copy in the folder of a backup behind a second; return the name of its file, as the server calls it."""
+    """Truncate the backup's AOF after a Unix time, and return its appendfilename."""
     path = _manifest_path(folder)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
-    _run("--truncate-to-timestamp", str(int(moment)), path)
+    _run_check_aof("--truncate-to-timestamp", str(int(moment)), path)
     return os.path.basename(path).removesuffix(".manifest")
 
 
@@ -100,11 +100,10 @@ def _manifest_path(folder):
     return os.path.join(to, names[0]) if names else None
 
 
-def _run(*words):
+def _run_check_aof(*words):
     done = subprocess.run([CHECK, *words], input="y\n", capture_output=True, text=True, errors="replace", check=False)
     if done.returncode:
         lines = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()]
         raise Damaged(
-            "[BACKUP_AOF_CORRUPT] redis-check-aof finds the append-only file damaged: "
-            f"{(lines or ['it says nothing'])[-1]}"
+            f"[BACKUP_AOF_CORRUPT] redis-check-aof reports a corrupt append-only file: {(lines or ['no output'])[-1]}"
         )

@@ -1,4 +1,4 @@
-"""`clean`: what is left of a run that was killed. Called where a unit has failed."""
+"""The `clean` operation: remove the files and locks of a killed job. It runs when a backup unit fails."""
 
 from ..errors import BackupFailed
 
@@ -8,10 +8,5 @@ def main(job):
         try:
             job.clean()
         except BackupFailed as error:
-            return {
-                "text": (
-                    "[BACKUP_UNLOCK_FAILED] a lock may be left in the repository, which the next run takes away: "
-                    f"{error}"
-                )
-            }
-    return {"text": "[BACKUP_CLEAN_UP] nothing is left of the run that failed"}
+            return {"text": (f"[BACKUP_UNLOCK_FAILED] cannot unlock the repository; the next job will retry: {error}")}
+    return {"text": "[BACKUP_CLEAN_UP] cleaned up after the failed job"}

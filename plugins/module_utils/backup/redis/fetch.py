@@ -1,7 +1,4 @@
-"""`fetch`: bring a backup to this machine and prove that it is whole, for a restore that follows.
-
-What is asked for stands in a file that root leaves in the state folder, and which is gone once it was read.
-"""
+"""The `fetch` operation: download and verify the requested backup (see Job.request()) before a restore."""
 
 import os
 import shutil
@@ -24,7 +21,7 @@ def main(job):
         restic, series = job.source(request)
         found, moment = chosen(listed(restic.snapshots(series)), request["from"]), request.get("moment")
         if "part" in request:
-            found = _part(found, request["part"])
+            found = _find_shard_snapshot(found, request["part"])
         folder = job.path(FOLDER)
         shutil.rmtree(folder, ignore_errors=True)
         try:
@@ -34,27 +31,29 @@ def main(job):
             if problems:
                 raise Damaged(with_context(f"backup {found['id']}", "; ".join(problems)))
             if moment:
-                manifest = _as_of(folder, manifest, moment)
+                manifest = _recover_to_time(folder, manifest, moment)
         except BaseException:
             shutil.rmtree(folder, ignore_errors=True)
             raise
-    of = clock(moment or found["at"])
-    text = f"[RESTORE_FETCH] backup {found['id']} of {of} is here and whole: {manifest['keys']} keys"
+    timestamp = clock(moment or found["at"])
+    text = f"[RESTORE_FETCH] downloaded and verified backup {found['id']} from {timestamp}: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
     more.update(redis=manifest["redis"], memory=manifest["memory"])
     return {"text": text, "folder": folder, "snapshot": found, **more}
 
 
-def _part(found, was):
-    """Return the copy of a shard by the id that it had at first: a tag that is added meanwhile makes another one."""
-    [part] = [each for each in found["parts"] if each["was"] == was] or [None]
+def _find_shard_snapshot(found, original_id):
+    """Return a shard's snapshot by its original ID. Adding a tag changes the current ID."""
+    [part] = [each for each in found["parts"] if each["was"] == original_id] or [None]
     if part is None:
-        raise BackupFailed(f"[BACKUP_SHARD_COPY_MISSING] backup {found['id']} has no copy {was} any more")
+        raise BackupFailed(
+            f"[BACKUP_SHARD_COPY_MISSING] backup {found['id']} no longer contains shard snapshot {original_id}"
+        )
     return part
 
 
-def _as_of(folder, manifest, moment):
-    """Make the RDB file that of a moment: the append-only file is cut there, loaded, and written as a snapshot."""
+def _recover_to_time(folder, manifest, moment):
+    """Replace the RDB file with the data as of a Unix time, by truncating, loading and saving the AOF."""
     name = aof.cut(folder, moment)
     os.unlink(os.path.join(folder, DUMP))
     with Shadow(folder, manifest["memory"], (aof.FOLDER, name)) as shadow:

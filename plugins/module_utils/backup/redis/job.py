@@ -1,4 +1,4 @@
-"""The job of an instance of Redis: its repository is one of restic."""
+"""The backup job of a Redis instance, which uses restic."""
 
 import contextlib
 import json
@@ -9,14 +9,14 @@ from ...host import atomic
 from .. import job
 from ..restic import LOOK_SECONDS, Restic
 
-# Folders of a run, which are gone when it has ended.
+# Working directories that a job deletes when it ends.
 LEFT = ("copy", "verify", "source")
-# Shards of a cluster use its repository at one time, and one of them may have it to itself meanwhile.
+# Seconds to wait for a repository lock. The shards of a cluster share one repository.
 PATIENCE = 1800
 
 
 class Job(job.Job):
-    """`restic` is the repository of the deployment."""
+    """A job whose `restic` attribute is bound to the deployment's repository."""
 
     def __init__(self, declared, credentials, state):
         super().__init__(declared, credentials, state)
@@ -24,19 +24,19 @@ class Job(job.Job):
         if where["known_hosts"]:
             atomic.write(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
         self.restic = Restic(where, credentials, state)
-        # whether its deployment is a cluster, whose nodes all take one password of the user besides
+        # True for Redis Cluster, where all nodes also accept a shared password for the backup user.
         self.has_slots = bool(declared.get("slots"))
         self.cluster_password = where.get("cluster_password", "")
         if self.has_slots:
             self.restic.patience = PATIENCE
 
     def at(self, node):
-        """Return the job as another node of the cluster would have it, which lets the user in by that password."""
+        """Return a copy of this job that connects to another cluster node with the shared password."""
         there = {"host": node["host"], "addresses": [node["address"]], "port": node["port"], "aof": {}}
-        return _Elsewhere({**self.declared, **there}, self._credentials, self.state)
+        return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
 
     def source(self, request):
-        """Return (restic, series): the deployment's own repository, or that of another one, as a request names it."""
+        """Return (restic, series) of the repository named in the request, or else of the deployment's own."""
         source = request.get("source")
         if not source:
             return self.restic, self.series
@@ -55,19 +55,19 @@ class Job(job.Job):
             try:
                 yield
             finally:
-                # the secrets of another repository
+                # Delete the other repository's secrets.
                 shutil.rmtree(self.path("source"), ignore_errors=True)
 
     def clean(self):
-        """Take away what a run has left that was killed: its copy, and its lock in the repository.
+        """Remove the working files and the repository lock of a killed job.
 
-        restic takes away a lock of this machine whose process is gone, or an old one, and none of a run that lives.
+        `restic unlock` removes only old locks and locks of dead local processes.
         """
         for name in LEFT:
             shutil.rmtree(self.path(name), ignore_errors=True)
         self.restic.call("unlock", seconds=LOOK_SECONDS)
 
 
-class _Elsewhere(Job):
+class _RemoteNodeJob(Job):
     def secret(self, name):
         return self.cluster_password if name == "redis.password" else super().secret(name)

@@ -1,8 +1,8 @@
-"""How many keys a server has, by database."""
+"""Count a server's keys by database."""
 
 import re
 
 
 def keyspace(client):
-    """Return {number: keys} of the databases that have some."""
+    """Return {database number: key count} for the non-empty databases."""
     return {int(re.findall(r"\d+", name)[0]): of["keys"] for name, of in client.info("keyspace").items()}

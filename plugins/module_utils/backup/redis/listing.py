@@ -1,4 +1,4 @@
-"""What the repository has of a deployment, as its snapshots tell in their tags; and which one is meant."""
+"""List a deployment's backups from their snapshot tags, and select one by ID or time."""
 
 import re
 from datetime import datetime
@@ -14,7 +14,7 @@ NUMBERS = ("keys", "bytes", "rdb", "aof_since", "aof_until", "aof_bytes", "taken
 
 
 def main(job):
-    """`list`: the backups, the newest first, and which of them a restore means."""
+    """Run the `list` operation: return the backups, newest first, and the one that the request selects."""
     with job.locked():
         request = job.request()
         restic, series = job.source(request)
@@ -24,52 +24,52 @@ def main(job):
 
 
 def chosen(found, wanted):
-    """Return the backup that is meant: `latest`, the beginning of an id, or a time: that moment where an append-only
-    file has it, then it has `moment`, else the newest one up to it.
+    """Select a backup by `latest`, an ID prefix or a timestamp (see moments.parse_timestamp()). Raises BackupFailed.
 
-    A time is seconds since the epoch, or 2026-11-28 20:15[:30] with Z, +01:00 or, as in UTC, nothing behind it.
+    For a timestamp that a backup's AOF covers, the result has it in `moment`. Otherwise, the result is the newest
+    backup up to that time.
     """
     until = None if wanted == "latest" else moment(wanted)
     named = [each for each in found if wanted and (each["id"].startswith(wanted) or each["was"].startswith(wanted))]
     if len(named) == 1 and until is None:
         return named[0]
-    taken = usable(found)
-    if not taken:
-        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository has no backup of this deployment")
+    regular = usable(found)
+    if not regular:
+        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository contains no backup of this deployment")
     if wanted == "latest":
-        return taken[0]
+        return regular[0]
     if until is None:
-        newest = f"{taken[0]['id']} of {clock(taken[0]['at'])}"
-        raise BackupFailed(f"[BACKUP_NOT_FOUND] there is no backup {wanted}; the newest one is {newest}")
-    # the first that was taken after it, of those whose append-only file reaches back so far
-    reaches = [each for each in taken if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
-    before = [each for each in taken if each["at"] <= until]
-    if reaches:
-        return {**reaches[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
+        newest = f"{regular[0]['id']} from {clock(regular[0]['at'])}"
+        raise BackupFailed(f"[BACKUP_NOT_FOUND] backup {wanted} does not exist; the newest is {newest}")
+    # Of the backups whose AOF covers the time, use the oldest.
+    covering = [each for each in regular if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
+    before = [each for each in regular if each["at"] <= until]
+    if covering:
+        return {**covering[-1], "moment": int(until), "shrunk": None, "baseline": _find_baseline(before)}
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest one is of {clock(taken[-1]['at'])}"
+            f"[RESTORE_TIME_TOO_EARLY] no backup is as old as {wanted}; the oldest is from {clock(regular[-1]['at'])}"
         )
     return before[0]
 
 
 def _find_baseline(earlier):
-    """Return {id, keys} of the newest backup that has not shrunk. The key count at a moment is compared with it."""
+    """Return {id, keys} of the newest backup that has not shrunk, as the baseline for a point-in-time restore."""
     good = [each for each in earlier if not each.get("shrunk") and "keys" in each]
     return {"id": good[0]["id"], "keys": good[0]["keys"]} if good else None
 
 
 def listed(snapshots):
-    """Return {id, was, at, verified, kept, host, redis} and NUMBERS of each, as far as they are known; newest first.
+    """Convert restic snapshots to [{id, was, at, verified, kept, host, redis, *NUMBERS}], newest first.
 
-    One that is `kept` is the way back from a restore: it is meant by its id alone. The copies of a cluster's shards are
-    one, see sets.merged(). A backup that follows a sharp drop has `shrunk`, see shrink.find_shrunk().
+    `was` is the original ID. `kept` marks a safety backup taken before a restore, which can be selected only by ID. A
+    cluster's shard snapshots are combined by sets.merge_shard_snapshots(). For `shrunk`, see shrink.find_shrunk().
     """
-    return _sort_and_mark(sets.merged(list(map(_of, snapshots))))
+    return _sort_and_mark(sets.merged(list(map(_parse_snapshot, snapshots))))
 
 
 def merge(listings, preferred=None):
-    """Combine {host: result of listed()} into one listing, and add the host that has each backup as `stored_on`.
+    """Combine {host: result of list_backups()} into one listing, and add the host that has each backup as `stored_on`.
 
     Hosts that mount the same directory report the same backups. Those count as stored on `preferred`.
     """
@@ -92,10 +92,10 @@ def find_shrunk(found):
 def _compare(older, newer):
     # INFO omits empty databases.
     emptied = dict.fromkeys(older.get("databases", ()), 0) if "databases" in newer else {}
-    return shrink.find_drop(_amounts(older, {}), _amounts(newer, emptied))
+    return shrink.find_drop(_measure_backup(older, {}), _measure_backup(newer, emptied))
 
 
-def _amounts(backup, emptied):
+def _measure_backup(backup, emptied):
     """A shard is compared only while its slots are unchanged, so that a rebalance is not taken for a loss."""
     databases = {**emptied, **backup.get("databases", {})}
     shards = [part for part in backup.get("parts", ()) if "keys" in part]
@@ -107,15 +107,15 @@ def _amounts(backup, emptied):
 
 
 def usable(found):
-    """Return the backups that have all of a deployment, without the ways back from restores."""
+    """Return the complete backups, excluding safety backups taken before a restore."""
     return [each for each in found if not each["kept"] and not each.get("lacks")]
 
 
-def _of(snapshot):
+def _parse_snapshot(snapshot):
     tags = dict(tag.split("=", 1) for tag in snapshot.get("tags") or [] if "=" in tag)
     return {
         "id": snapshot["short_id"],
-        # a tag that is added later makes another id of it
+        # Adding a tag changes a snapshot's ID.
         "was": snapshot.get("original", snapshot["short_id"])[:8],
         "at": seconds(snapshot["time"]),
         "verified": float(tags.get(VERIFIED, 0)),
@@ -133,6 +133,6 @@ def _parse_databases(tag):
 
 
 def seconds(text):
-    """Return a time of restic in seconds since the epoch: 2026-11-28T20:00:00.123456789+01:00, or with Z."""
+    """Parse a restic timestamp, such as 2026-11-28T20:00:00.123456789+01:00, into Unix time."""
     [(whole, zone)] = re.findall(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[+-]\d\d:\d\d)$", text)
     return datetime.fromisoformat(whole + zone.replace("Z", "+00:00")).timestamp()

@@ -1,6 +1,6 @@
-"""What is reported of the backups of a deployment, as the textfile collector of the node exporter reads it.
+"""Prometheus metrics of a deployment's backups, for node_exporter's textfile collector.
 
-Each instance reports what the repository has, whoever put it there, so that a host that is gone takes no figure along.
+Every instance reports all backups in the repository, so the metrics survive the loss of a host.
 """
 
 from ...host import atomic
@@ -11,27 +11,27 @@ from .listing import listed, usable
 
 PREFIX = "cistern_redis_backup_"
 METRICS = {
-    "timestamp_seconds": "When the newest backup of the deployment was taken.",
-    "keys": "Keys of the newest backup.",
-    "previous_keys": "Keys of the backup before it.",
+    "timestamp_seconds": "Unix time of the deployment's newest backup.",
+    "keys": "Number of keys in the newest backup.",
+    "previous_keys": "Number of keys in the previous backup.",
     "shrunk_ratio": "Fraction of the data left in the newest backup after a sharp shrink; otherwise 1.",
-    "bytes": "Size of the newest backup, as the server wrote it.",
-    "snapshots": "Backups that the repository has.",
-    "verified_timestamp_seconds": "When a backup of the deployment was last verified; 0 is never.",
-    "period_seconds": "How long it is from one backup to the next by its schedule.",
-    "verify_period_seconds": "How long it is from one verification to the next by its schedule.",
-    "run_timestamp_seconds": "When the last run on this host began.",
-    "run_success": "Whether the last run on this host did what it should.",
-    "duration_seconds": "How long the last backup took that this host made.",
-    "latency_seconds": "The slowest answer of the server while this host copied it last.",
-    "verify_run_timestamp_seconds": "When the last verification on this host began that came to a verdict.",
-    "verify_success": "Whether the last verification on this host found the backup whole.",
-    "repository_reachable": "Whether the last run on this host reached the repository.",
+    "bytes": "Size of the newest backup's RDB file.",
+    "snapshots": "Number of backups in the repository.",
+    "verified_timestamp_seconds": "Unix time of the last successful verification; 0 if never.",
+    "period_seconds": "Scheduled interval between backups.",
+    "verify_period_seconds": "Scheduled interval between verifications.",
+    "run_timestamp_seconds": "Unix time at which the last backup job on this host started.",
+    "run_success": "Whether the last backup job on this host succeeded.",
+    "duration_seconds": "Duration of the last backup taken by this host.",
+    "latency_seconds": "Highest PING latency during the last backup taken by this host.",
+    "verify_run_timestamp_seconds": "Unix start time of the last completed verification on this host.",
+    "verify_success": "Whether the last verification on this host found the backup intact.",
+    "repository_reachable": "Whether the last job on this host reached the repository.",
 }
 
 
 def report(job, run=None, verify=None):
-    """Remember what came of a run, write the metrics, and return the newest snapshot, None where nobody can tell."""
+    """Save job results and write the metrics. Return the newest known backup, or None."""
     known = job.remembered()
     facts = {"run": {**known.get("run", {}), **(run or {})}, "verify": verify or known.get("verify", {})}
     if facts["run"].get("reachable", True):
@@ -49,10 +49,10 @@ def report(job, run=None, verify=None):
 
 
 def text(deployment, facts, periods):
-    """Return the file. Pure."""
+    """Return the content of the metrics file. Pure."""
     run, verify, snapshots = facts.get("run", {}), facts.get("verify", {}), facts.get("snapshots", [])
     newest, previous = [*snapshots[:2], {}, {}][:2]
-    # of a cluster a host verifies one shard
+    # In a cluster, each host verifies only its own shard.
     own = [verify.get("at", 0)] if verify.get("ok") and "parts" not in newest else []
     values = {
         "timestamp_seconds": newest.get("at"),

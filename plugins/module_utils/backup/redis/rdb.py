@@ -1,4 +1,4 @@
-"""A copy of a server's data as an RDB file: fetched as a replica would, and looked at by the server's own tool."""
+"""Download an RDB file over the replication protocol, and validate it with redis-check-rdb."""
 
 import os
 import re
@@ -10,18 +10,18 @@ from ...redis import trust
 from ..errors import BackupFailed, Damaged
 
 CLI, CHECK = "/usr/bin/redis-cli", "/usr/bin/redis-check-rdb"
-# A server that sends nothing for so long has gone away without a word; it forks and waits for others before it begins.
+# Assume a dead server after this long without data. It first forks and waits for other replicas.
 STALLED_SECONDS = 300
 PING_SECONDS = 0.05
-# What must stay free beside the copy: a full disk is everybody's trouble.
+# Bytes that must remain free after the download.
 SPARE = 256 << 20
 
 
 def fetch(job, client, path):
-    """Copy the data of the instance into a file; return {mean, worst} of its answers meanwhile, in seconds.
+    """Download the instance's data to a file. Return {mean, worst, answers}: PING latency in seconds, and the count.
 
-    redis-cli asks by SYNC, so that the copy is of one moment, and nothing is written on the server's disk where
-    repl-diskless-sync is on, as it is by default from 7.0 on. Whether the file is whole is told by check().
+    redis-cli uses SYNC, so the file is a consistent snapshot. With repl-diskless-sync (the default since 7.0), the
+    server writes nothing to its disk. Use check() to validate the file.
     """
     host = client.connection_pool.connection_kwargs["host"]
     authorities = trust.authorities(host, job.port)
@@ -36,73 +36,77 @@ def fetch(job, client, path):
         command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as copier:
         try:
-            latencies = _watched(copier, client, path)
+            latencies = _monitor_transfer(copier, client, path)
             output = copier.stdout.read() if copier.stdout else ""
         finally:
             copier.kill()
     if copier.returncode:
         lines = [line for line in output.splitlines() if line.strip()]
         raise BackupFailed(
-            f"[BACKUP_TRANSFER_FAILED] the server did not give its data: {lines[-1] if lines else copier.returncode}"
+            f"[BACKUP_TRANSFER_FAILED] cannot download the RDB file: {lines[-1] if lines else copier.returncode}"
         )
     return latencies
 
 
-def _watched(copier, client, path):
-    """Ask the server again and again while it is copied; returns {mean, worst, answers}."""
-    took, size, since = [], -1, time.monotonic()
+def _monitor_transfer(copier, client, path):
+    """Measure PING latency until the download ends, and detect a stall. Return {mean, worst, answers}."""
+    latencies, size, since = [], -1, time.monotonic()
     while copier.poll() is None:
         begun = time.perf_counter()
         client.ping()
-        took.append(time.perf_counter() - begun)
+        latencies.append(time.perf_counter() - begun)
         now = os.path.getsize(path) if os.path.exists(path) else -1
         if now != size:
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
-            raise BackupFailed(f"[BACKUP_TRANSFER_STALLED] the server has sent nothing for {STALLED_SECONDS} s")
+            raise BackupFailed(f"[BACKUP_TRANSFER_STALLED] the server sent no data for {STALLED_SECONDS} s")
         time.sleep(PING_SECONDS)
-    return {"mean": sum(took) / max(1, len(took)), "worst": max(took, default=0), "answers": len(took)}
+    return {
+        "mean": sum(latencies) / max(1, len(latencies)),
+        "worst": max(latencies, default=0),
+        "answers": len(latencies),
+    }
 
 
 def room(path, expected):
-    """Raise where a file of this size would not fit."""
+    """Raise BackupFailed if there is no space for a file of `expected` bytes at `path`."""
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < expected + SPARE:
         raise BackupFailed(
-            f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, "
-            f"and the copy may need {(expected + SPARE) >> 20} MiB"
+            f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, but the backup may need "
+            f"{(expected + SPARE) >> 20} MiB; free disk space"
         )
 
 
 def check(path):
-    """Return {keys, expires, rdb, bytes} of an RDB file, by redis-check-rdb; raises where it is not whole."""
+    """Return {keys, expires, rdb (format version), bytes} from redis-check-rdb. Raises Damaged for a corrupt file."""
     with open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
-        raise Damaged("[BACKUP_RDB_HEADER_INVALID] the copy is no RDB file")
+        raise Damaged("[BACKUP_RDB_HEADER_INVALID] the backup is not an RDB file")
     done = subprocess.run([CHECK, path], capture_output=True, text=True, errors="replace", check=False)
     output = done.stdout + done.stderr
     if done.returncode:
         found = re.findall(r"--- RDB ERROR DETECTED ---\n.*?\] (.*)", output)
-        # one that was killed says nothing
-        why = [*found, *output.splitlines()[-1:], f"it ended with {done.returncode}"][0]
-        newer = re.search(r"Can't handle RDB format version (\d+)", why)
+        # A killed process prints nothing.
+        reason = [*found, *output.splitlines()[-1:], f"exit status {done.returncode}"][0]
+        newer = re.search(r"Can't handle RDB format version (\d+)", reason)
         if newer:
             raise BackupFailed(
-                "[BACKUP_RDB_VERSION_UNSUPPORTED] the backup is of a newer server: "
-                f"this one does not read the format {newer[1]} of RDB"
+                "[BACKUP_RDB_VERSION_UNSUPPORTED] the backup is from a newer Redis version; the installed version "
+                f"cannot read RDB format {newer[1]}"
             )
-        raise Damaged(f"[BACKUP_RDB_CORRUPT] redis-check-rdb finds the file damaged: {why}")
+        raise Damaged(f"[BACKUP_RDB_CORRUPT] redis-check-rdb reports a corrupt file: {reason}")
     return {
-        "keys": _number(r"(\d+) keys read", output),
-        "expires": _number(r"(\d+) expires", output),
+        "keys": _parse_count(r"(\d+) keys read", output),
+        "expires": _parse_count(r"(\d+) expires", output),
         "rdb": int(re.findall(rb"\d+", magic)[0]),
         "bytes": os.path.getsize(path),
     }
 
 
-def _number(pattern, output):
+def _parse_count(pattern, output):
     found = re.search(pattern, output)
     if not found:
-        raise BackupFailed(f"[BACKUP_RDB_CHECK_UNPARSABLE] redis-check-rdb does not tell {pattern}")
+        raise BackupFailed(f"[BACKUP_RDB_CHECK_UNPARSABLE] the output of redis-check-rdb does not match {pattern}")
     return int(found[1])

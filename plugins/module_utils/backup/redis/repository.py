@@ -1,58 +1,58 @@
-"""`init`: make the repository of a deployment, once. One that was there and is gone is never made anew."""
+"""The `init` operation: create a deployment's repository once. A lost repository is never recreated automatically."""
 
 import os
 import time
 
 from ..errors import BackupFailed
 
-# How long a host waits for each machine before its own: two must not make one repository at the same time.
+# The delay for each preceding host, so that two hosts do not create one repository concurrently.
 EACH_SECONDS = 20
-# How long one that makes none waits for the first machine to have made it.
+# How long the other hosts wait for the first host to create a remote repository.
 FIRST_SECONDS = 180
 LOOK_AGAIN_SECONDS = 20
 
 
 def main(job):
     with job.locked():
-        text = f"[BACKUP_REPOSITORY_EXISTS] the repository {job.shown} is there"
+        text = f"[BACKUP_REPOSITORY_EXISTS] repository {job.shown} exists"
         known = job.remembered().get("repository") == job.shown
         if not known and not _made_by_another(job) and job.restic.make():
-            text = f"[BACKUP_CREATE_REPOSITORY] the repository {job.shown} is made"
+            text = f"[BACKUP_CREATE_REPOSITORY] created repository {job.shown}"
         elif not job.restic.is_there():
             raise BackupFailed(
-                f"[BACKUP_REPOSITORY_LOST] the repository {job.shown} was there and is gone, "
-                "with its backups. Bring it back; to begin anew, "
-                f"remove {job.path('facts.json')} on each host of the deployment, and run playbooks/redis_backup.yml"
+                f"[BACKUP_REPOSITORY_LOST] repository {job.shown} and its backups have disappeared. Recover it or, to "
+                f"start with an empty one, delete {job.path('facts.json')} on each host of the deployment and run "
+                "playbooks/redis_backup.yml"
             )
         job.remember(repository=job.shown)
     return {"text": text}
 
 
 def _made_by_another(job):
-    """Wait for one of the hosts before this one to make the repository; False where this one has to."""
-    # a run starts those of one machine one after the other: who waited for another of them would keep it from its start
+    """Wait for a preceding host to create the repository. Return False if this host must create it."""
+    # Count machines: the jobs of one machine start sequentially, so waiting for another instance would block it.
     machines = {node["host"]: node["address"] for node in job.nodes}
-    before = list(dict.fromkeys(machines.values())).index(machines[job.host])
-    # a folder may be each machine's own, or a mount of all; on the file system of its root it is its own
-    own = job.shown.startswith("/")
-    if own and _device(job.shown) == _device("/"):
+    position = list(dict.fromkeys(machines.values())).index(machines[job.host])
+    # A directory may be local or a shared mount. On the root file system, it is local.
+    is_directory = job.shown.startswith("/")
+    if is_directory and _find_device(job.shown) == _find_device("/"):
         return False
-    until = time.monotonic() + (EACH_SECONDS * before if own else FIRST_SECONDS)
-    while before and time.monotonic() < until:
+    until = time.monotonic() + (EACH_SECONDS * position if is_directory else FIRST_SECONDS)
+    while position and time.monotonic() < until:
         time.sleep(2)
         if job.restic.is_there(LOOK_AGAIN_SECONDS):
             return True
-    if before and not own:
+    if position and not is_directory:
         first = job.nodes[0]["host"]
         raise BackupFailed(
-            f"[BACKUP_REPOSITORY_NOT_INITIALIZED] there is no repository {job.shown}, which {first} makes; "
-            "run playbooks/redis_backup.yml there"
+            f"[BACKUP_REPOSITORY_NOT_INITIALIZED] repository {job.shown} does not exist; run "
+            f"playbooks/redis_backup.yml on {first} to create it"
         )
     return False
 
 
-def _device(path):
-    """Return the file system that a path lies on, or will lie on once it is made."""
+def _find_device(path):
+    """Return the device ID of a path, or of its nearest existing parent."""
     while not os.path.exists(path):
         path = os.path.dirname(path)
     return os.stat(path).st_dev

@@ -5,7 +5,7 @@ from .listing import find_shrunk, usable
 
 
 def keep_options(found):
-    """Return the options of `restic forget` that protect backups; `found` is the result of listing.listed().
+    """Return the options of `restic forget` that protect backups; `found` is the result of listing.list_backups().
 
     The newest accepted backup stays too. Without it, later backups would count as shrunk again.
     """

@@ -1,4 +1,4 @@
-"""Digests of some keys of a server, to tell whether a copy has the same values."""
+"""Sample digests of random keys, to verify that a backup contains the same values."""
 
 import random
 import time
@@ -6,15 +6,15 @@ import time
 from ...redis import value
 
 COUNT = 200
-# Reading a larger one keeps the server busy for longer than anybody should notice.
+# In bytes. Reading a larger value would block the server noticeably.
 LARGEST = 1 << 20
 
 
 def draw(connect, keyspace):
-    """Return {(database, key): (digest, expires)} of up to COUNT keys, spread over the databases by how full they are.
+    """Return {(database, key): (digest, expires)} for about COUNT keys, in proportion to the database sizes.
 
-    `connect(number)` returns a client of a database, `keyspace` is {number: keys}; `expires` is in seconds since the
-    epoch by the clock of this machine, 0 for never.
+    `connect(number)` returns a client for a database, and `keyspace` is {number: key count}. `expires` is a Unix time
+    on this host's clock, or 0 for no expiry.
     """
     total = sum(keyspace.values())
     found = {}
@@ -28,23 +28,23 @@ def draw(connect, keyspace):
 
 
 def digest(client, key):
-    """Return (digest, expires) of a key, ('', 0) where it is not there, or is none that can be compared."""
-    found, left = value.digest(client.execute_command, key), client.pttl(key)
-    return (found, round(time.time() + left / 1000, 1) if left >= 0 else 0) if found else ("", 0)
+    """Return (digest, expires) of a key, or ('', 0) if it is missing or its type cannot be compared."""
+    found, ttl_ms = value.digest(client.execute_command, key), client.pttl(key)
+    return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 
 def unchanged(connect, drawn):
-    """Return those that are still what they were when drawn: a copy that was made meanwhile has them so."""
+    """Return the samples that have not changed. A backup taken since the sampling must contain them."""
     return {(number, key): was for (number, key), was in drawn.items() if same(digest(connect(number), key), was)}
 
 
 def same(one, other):
-    """Whether two digests are of the same value that expires at the same time; clocks are read beside."""
+    """Whether two samples have the same value and expiry time, with a tolerance of 2 seconds."""
     return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
 
 
 def to_json(drawn):
-    """Return samples as a list; a key may be any bytes."""
+    """Convert samples to a JSON-serializable list. Keys may contain arbitrary bytes."""
     return [[number, key.decode("latin-1"), *of] for (number, key), of in drawn.items()]
 
 
@@ -53,6 +53,6 @@ def from_json(listed):
 
 
 def some_of(drawn, count=3):
-    """Return the names of a few, for a sentence."""
+    """Return a few random key names for an error message."""
     names = sorted(f"{key.decode('utf-8', 'replace')} (db {number})" for number, key in drawn)
     return ", ".join(random.sample(names, min(count, len(names))))

@@ -1,6 +1,6 @@
-"""`save`: copy every shard of a cluster into the repository from this host, to be kept whatever the rules say.
+"""The `save` operation: take a safety backup of all shards from this host before a cluster restore.
 
-It is the way back from a restore, while clients write nothing: each primary is copied, which has all of its keys.
+Client writes are blocked, and each primary is copied. Retention never deletes this backup.
 """
 
 import time
@@ -25,4 +25,4 @@ def main(job):
             take.forget_copy(job)
         metrics.report(job)
     name = sets.name_of(moment)
-    return {"text": f"[RESTORE_SAVE_CURRENT_DATA] the present {keys} keys are saved as {name}", "id": name}
+    return {"text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {keys} keys as backup {name}", "id": name}

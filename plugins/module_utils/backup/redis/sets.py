@@ -1,11 +1,11 @@
-"""Backups of a cluster: the copies of its shards that were taken at one moment are one backup. Pure."""
+"""Combine the shard snapshots of one scheduled time into one Redis Cluster backup, called a set. Pure."""
 
 import typing
 
 from ...redis.cluster import slots as redis_slots
 
 SLOTS = "slots"
-# Tags have commas between them.
+# restic separates tags with commas, so a tag cannot contain one.
 _COMMA = "+"
 
 
@@ -15,34 +15,34 @@ def tag(ranges):
 
 
 def ranges_of(tagged):
-    """Return the slots of a copy, whose tags or manifest these are."""
+    """Return the slot ranges in a snapshot's tags or manifest."""
     return [text for text in tagged[SLOTS].split(_COMMA) if text]
 
 
 def name_of(moment):
-    """Return what an operator calls the copies of a moment: it looks like the id of a snapshot."""
+    """Format a set's Unix time as its backup ID, which looks like a snapshot ID."""
     return f"{moment:08x}"
 
 
 def merged(found):
-    """Return backups, as listing tells of them, with the copies of each set as one.
+    """Return the parsed snapshots with each set combined into one backup.
 
-    Such a one has `parts`, each with the `slots` that are restored from it, and `lacks`, the slots that none has. Its
-    `copies` are the ids of all, those included that later ones have replaced.
+    A set has `parts`, each with the `slots` to restore from it; `lacks`, the slots that no snapshot covers; and
+    `copies`, the IDs of all its snapshots, including superseded ones.
     """
     sets: dict = {}
     for each in found:
         sets.setdefault(each.get("set", each["id"]), []).append(each)
-    return [_one(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
+    return [_merge_set(parts) if "set" in parts[0] else parts[0] for parts in sets.values()]
 
 
-def _one(copies):
-    parts, free = [], set(range(redis_slots.COUNT))
-    # a slot that went from one to another between two copies is whole in the later one
+def _merge_set(copies):
+    parts, uncovered = [], set(range(redis_slots.COUNT))
+    # A slot that migrated between two snapshots is complete in the later one.
     for each in sorted(copies, key=lambda copy: (copy["at"], copy["was"]), reverse=True):
-        own = free & set(redis_slots.expanded(ranges_of(each)))
+        own = uncovered & set(redis_slots.expanded(ranges_of(each)))
         if own:
-            free -= own
+            uncovered -= own
             parts.append({**each, SLOTS: redis_slots.ranges(own)})
     name = name_of(int(copies[0]["set"]))
     return {
@@ -55,16 +55,16 @@ def _one(copies):
         "accepted": all(each["accepted"] for each in parts),
         "redis": max(each.get("redis", "") for each in parts),
         "host": f"{len(parts)} shards",
-        **_numbers(parts),
+        **_aggregate_numbers(parts),
         "parts": parts,
         "copies": [each["id"] for each in copies],
-        "lacks": redis_slots.ranges(free),
+        "lacks": redis_slots.ranges(uncovered),
     }
 
 
-def _numbers(parts):
-    """Return what is known of all of them; a moment is in a set only where each copy reaches it."""
-    ways: dict[str, typing.Any] = {
+def _aggregate_numbers(parts):
+    """Aggregate the values that all parts have. The set's AOF range is the intersection of their ranges."""
+    aggregates: dict[str, typing.Any] = {
         "keys": sum,
         "bytes": sum,
         "rdb": max,
@@ -73,16 +73,18 @@ def _numbers(parts):
         "aof_bytes": sum,
     }
     return {
-        name: way(each[name] for each in parts) for name, way in ways.items() if all(name in each for each in parts)
+        name: aggregate(each[name] for each in parts)
+        for name, aggregate in aggregates.items()
+        if all(name in each for each in parts)
     }
 
 
 def serves_first(ranges):
-    """Whether a shard has the first slot: of all of them one has it, which does what is done once for the set."""
+    """Whether the ranges include slot 0. That shard does the work that is needed once per set."""
     return bool(ranges) and 0 in redis_slots.expanded(ranges)
 
 
 def parts_of(backup, ranges):
-    """Return the copies of a backup that the shard with these slots looks after; each copy has one that does."""
+    """Return the snapshots of a set that the shard with these slots must verify. Each belongs to exactly one shard."""
     own = set(redis_slots.expanded(ranges))
     return [part for part in backup.get("parts", []) if redis_slots.expanded(part[SLOTS])[0] in own]

@@ -1,4 +1,4 @@
-"""A server that loads a backup and serves nobody else: a socket in a folder of its own, a memory limit."""
+"""A temporary Redis server that loads a backup. It has a memory limit and listens only on a private Unix socket."""
 
 import os
 import re
@@ -11,23 +11,23 @@ from ..errors import BackupFailed, Damaged
 from .take import DUMP
 
 BINARY = "/usr/bin/redis-server"
-# Beside the data: the server itself, its buffers, what fragments.
+# Bytes allowed for the process itself, its buffers and fragmentation.
 OWN_MEMORY = 64 << 20
 LOAD_SECONDS = 3600
 
 
 class Shadow:
-    """Loads the RDB file of a folder; `memory` is what its data took where it came from, in bytes."""
+    """Loads the RDB file in a directory. `memory` is the source server's used_memory in bytes."""
 
     def __init__(self, folder, memory, appended=None):
-        """`appended` is (name of the folder below, name of the file) of an append-only file that is loaded instead."""
+        """`appended` is (appenddirname, appendfilename) of an AOF to load instead of the RDB file."""
         self._folder, self._clients, self.version, self._appended = folder, {}, "", appended
         self._limit = memory * 5 // 4 + OWN_MEMORY
-        free = _available()
+        free = _read_available_memory()
         if free < self._limit:
             raise BackupFailed(
-                f"[BACKUP_MEMORY_LOW] a server for the backup may take {self._limit >> 20} MiB, "
-                f"and this machine has {free >> 20} MiB free"
+                f"[BACKUP_MEMORY_LOW] loading the backup may need {self._limit >> 20} MiB of memory, but this host "
+                f"has {free >> 20} MiB available"
             )
 
     def __enter__(self):
@@ -72,7 +72,9 @@ class Shadow:
         while time.monotonic() < until:
             if self._server.poll() is not None:
                 output = self._server.stdout.read()
-                raise Damaged(f"[BACKUP_LOAD_FAILED] a server does not load the backup: {_complaint(output)}")
+                raise Damaged(
+                    f"[BACKUP_LOAD_FAILED] the temporary server cannot load the backup: {_summarize_log(output)}"
+                )
             try:
                 if os.path.exists(self._socket) and not self.client(0).info("persistence")["loading"]:
                     self.version = self.client(0).info("server")["redis_version"]
@@ -80,25 +82,29 @@ class Shadow:
             except redis.RedisError:
                 pass
             time.sleep(0.05)
-        raise BackupFailed(f"[BACKUP_LOAD_TIMEOUT] a server does not load the backup within {LOAD_SECONDS} s")
+        raise BackupFailed(
+            f"[BACKUP_LOAD_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
+        )
 
     def client(self, number):
-        """Return a client of one of its databases."""
+        """Return a client for the database with this number."""
         if number not in self._clients:
             self._clients[number] = redis.Redis(unix_socket_path=self._socket, db=number, socket_timeout=60)
         return self._clients[number]
 
     def loaded(self):
-        """Return (keys loaded, keys that had expired), (None, 0) before 7.0, which does not tell."""
+        """Return (keys loaded, keys skipped as expired). Before Redis 7.0, which lacks these counters, return (None,
+        0).
+        """
         state = self.client(0).info("persistence")
         return state.get("rdb_last_load_keys_loaded"), state.get("rdb_last_load_keys_expired", 0)
 
 
-def _available():
+def _read_available_memory():
     with open("/proc/meminfo", encoding="utf-8") as file:
         return int(re.findall(r"MemAvailable:\s+(\d+)", file.read())[0]) << 10
 
 
-def _complaint(output):
+def _summarize_log(output):
     lines = [re.sub(r"^\d+:\w \d+ \w+ \d{4} \S+ \W ", "", line) for line in output.splitlines() if line.strip()]
-    return " ".join(lines[-3:])[:300] or "it says nothing"
+    return " ".join(lines[-3:])[:300] or "no output"

@@ -1,7 +1,7 @@
-"""A cluster as its backups see it: one copy of each shard, made while no slot is on its way.
+"""Back up one instance of each Redis Cluster shard while no slot is migrating.
 
-A key that goes from one node to another while both are copied could be in both copies, or in none. Each node tells of
-its own slots alone whether they are on their way, so all of them are asked.
+A key that migrates during the backups could end up in both snapshots or in neither. A node reports only its own
+migrations, so all nodes are queried.
 """
 
 import time
@@ -15,14 +15,14 @@ from ..errors import BackupFailed
 from . import sets
 
 LOOK_SECONDS = 5
-# A replica whose primary has gone takes over after cluster-node-timeout (15 s) and an election.
+# A replica replaces a failed primary after cluster-node-timeout (15 s) and an election.
 FAILOVER_SECONDS = 60
-# How long slots may be on their way before a run gives up, and copies that were made in vain.
+# How long to wait for migrations to finish, and how many times to attempt a copy.
 MOVES_SECONDS, TRIES = 900, 3
 
 
 class Cluster(typing.NamedTuple):
-    """`moving` are the hosts with slots on their way, `shards` the slots of each of them, `text` what a node says."""
+    """`moving` lists the hosts with migrating slots, `shards` each shard's slots; `text` is the CLUSTER NODES reply."""
 
     moving: list[str]
     shards: list[list[str]]
@@ -30,7 +30,7 @@ class Cluster(typing.NamedTuple):
 
 
 def elected(job, client):
-    """Return whether this instance is the one of its shard that is copied."""
+    """Return the Election that decides whether this instance backs up its shard."""
     until = time.monotonic() + FAILOVER_SECONDS
     while True:
         shard, replication = observe_shard(client), client.info("replication")
@@ -44,7 +44,7 @@ def elected(job, client):
 
 
 def observe(job):
-    """Ask all nodes of the cluster. One that is gone is left out: who takes over from it knows of no open slots."""
+    """Query all nodes. Unreachable nodes are skipped, because a promoted replica has no open migrations."""
     moving, texts = [], {}
     for node in job.nodes:
         try:
@@ -54,8 +54,7 @@ def observe(job):
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
             raise BackupFailed(
-                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} does not let the backups of its cluster in; "
-                "run playbooks/redis.yml, then "
+                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} rejected the backup user; run playbooks/redis.yml, then "
                 f"playbooks/redis_backup.yml ({error})"
             ) from error
         except (redis.RedisError, OSError):
@@ -63,17 +62,17 @@ def observe(job):
         if cluster_nodes.parsed(texts[node["host"]].splitlines())[2]:
             moving.append(node["host"])
     if job.host not in texts:
-        raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} does not answer where the cluster reaches it")
-    return Cluster(moving, _shards(texts[job.host]), texts[job.host])
+        raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} is unreachable at its cluster address")
+    return Cluster(moving, _parse_shard_slots(texts[job.host]), texts[job.host])
 
 
-def _shards(text):
-    knows = cluster_nodes.parsed(text.splitlines())[0]
-    return sorted(each["slots"] for each in knows.values() if each["slots"])
+def _parse_shard_slots(text):
+    known_nodes = cluster_nodes.parsed(text.splitlines())[0]
+    return sorted(each["slots"] for each in known_nodes.values() if each["slots"])
 
 
 def at_rest(job):
-    """Wait until no slot is on its way, and return the cluster."""
+    """Wait until no slot is migrating, and return the cluster state."""
     until = time.monotonic() + MOVES_SECONDS
     while True:
         found = observe(job)
@@ -81,15 +80,14 @@ def at_rest(job):
             return found
         if time.monotonic() > until:
             raise BackupFailed(
-                f"[BACKUP_SLOTS_MIGRATING] slots are on their way at {', '.join(found.moving)}, "
-                "and a copy could lack their keys; "
-                "playbooks/redis.yml finishes what was interrupted"
+                f"[BACKUP_SLOTS_MIGRATING] slots are still migrating on {', '.join(found.moving)}, so a backup could "
+                "miss keys; run playbooks/redis.yml to finish an interrupted migration"
             )
         time.sleep(5)
 
 
 def copied_at_rest(job, client, copy):
-    """Return (what `copy()` returns, what a manifest has more), made while no slot went from one shard to another."""
+    """Repeat `copy()` until no slot migrates during it. Return (its result, additional manifest fields)."""
     for _try in range(TRIES):
         before = at_rest(job)
         found = copy()
@@ -98,23 +96,21 @@ def copied_at_rest(job, client, copy):
             slots = observe_shard(client).slots
             if not slots:
                 raise BackupFailed(
-                    f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} has given all of its slots away, "
-                    "and others copy their keys"
+                    f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} no longer owns any slots; other shards back up its keys"
                 )
             return found, {sets.SLOTS: sets.tag(slots), "cluster": after.text.splitlines()}
     raise BackupFailed(
-        f"[BACKUP_SLOTS_MOVED] slots went from one shard to another during each of {TRIES} copies; "
-        "the next run tries again"
+        f"[BACKUP_SLOTS_MOVED] slots migrated during each of {TRIES} backup attempts; the next job will retry"
     )
 
 
 def primaries(job):
     """Return the nodes of the deployment that serve slots."""
-    knows = cluster_nodes.parsed(at_rest(job).text.splitlines())[0]
-    serving = {each["endpoint"] for each in knows.values() if each["slots"]}
+    known_nodes = cluster_nodes.parsed(at_rest(job).text.splitlines())[0]
+    serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if endpoint_key(node["address"], node["port"]) in serving]
     if len(found) < len(serving):
         raise BackupFailed(
-            "[BACKUP_UNKNOWN_NODE] a server that the deployment does not name serves slots; run playbooks/doctor.yml"
+            "[BACKUP_UNKNOWN_NODE] a node that is not in the inventory serves slots; run playbooks/doctor.yml"
         )
     return found

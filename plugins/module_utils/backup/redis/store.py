@@ -1,6 +1,6 @@
-"""`store`: put a copy that root has left in the state folder into the repository, to be kept whatever the rules say.
+"""The `store` operation: upload an RDB file from the state directory as a safety backup before a restore.
 
-It is the way back from a restore: the data of a primary that takes no writes, as it saved it itself.
+The primary saved the file while writes were blocked. Retention never deletes this backup.
 """
 
 import os
@@ -17,12 +17,12 @@ def main(job):
     with job.locked():
         path = job.path("copy", take.DUMP)
         if not os.path.exists(path):
-            raise BackupFailed(f"[BACKUP_DUMP_MISSING] there is no {path}")
+            raise BackupFailed(f"[BACKUP_DUMP_MISSING] {path} does not exist")
         try:
-            of_database = take.connect(job)
-            client = of_database(0)
+            open_database = take.connect(job)
+            client = open_database(0)
             keys = keyspace(client)
-            drawn = samples.unchanged(of_database, samples.draw(of_database, keys))
+            drawn = samples.unchanged(open_database, samples.draw(open_database, keys))
             at = time.time()
             manifest = take.noted(job, client, path, at, (keys, keyspace(client)), drawn)
             snapshot = take.store(job, manifest, at, KEPT)
@@ -32,6 +32,6 @@ def main(job):
             take.forget_copy(job)
         metrics.report(job)
     return {
-        "text": f"[RESTORE_SAVE_CURRENT_DATA] the present {manifest['keys']} keys are saved as {snapshot[:8]}",
+        "text": f"[RESTORE_SAVE_CURRENT_DATA] saved the current {manifest['keys']} keys as backup {snapshot[:8]}",
         "id": snapshot[:8],
     }

@@ -1,4 +1,4 @@
-"""`take`: copy the data of the instance that has the turn into the repository, and forget what is too old."""
+"""The `take` and `now` operations: back up the elected instance and apply retention."""
 
 import json
 import os
@@ -20,43 +20,43 @@ from .listing import ACCEPTED, VERIFIED, listed, usable
 DUMP, MANIFEST = "dump.rdb", "manifest.json"
 SCHEDULED, MANUAL = "scheduled", "manual"
 MANUAL_KEEP = ["--keep-within", "7d"]
-# What of a manifest stands in the tags of its snapshot, for lists.
+# Manifest fields that are also stored as snapshot tags, for listings.
 TAGS = ("keys", "bytes", "redis", "rdb", "host", "aof_since", "aof_until", "aof_bytes", "set", sets.SLOTS)
-# Of a set, the copy with the first slot has this tag: rules count it for all of them.
+# Tags the snapshot that has slot 0. Retention rules count it in place of its whole set.
 FIRST = "first"
-# How long that one waits for the others to be stored before old ones are forgotten.
+# How long that shard waits for the other shards before it applies retention.
 WHOLE_SECONDS = 1800
 # Repeated runs in one schedule interval use the following seconds as their set numbers.
 REPEAT_SECONDS = 60
 
 
 def main(job):
-    """Take a backup where this instance has the turn. What the repository has is told in any case."""
+    """Take a backup if this instance is elected. Update the metrics in any case."""
     with job.locked():
-        begun, whose = time.time(), None
+        start, election = time.time(), None
         try:
             request = job.request() if job.verb == "now" else {}
-            of_set = {"set": _moment(job, request)} if job.has_slots else {}
-            whose = _whose(job)
+            set_fields = {"set": _choose_set_time(job, request)} if job.has_slots else {}
+            election = _whose(job)
             job.clean()
             text, latency = (
-                _take(job, begun, of_set, job.deployment in request.get("confirm", ()))
-                if whose.mine
-                else (f"[BACKUP_SKIPPED] nothing to do here: {text_of(whose.why)}", {})
+                _take_backup(job, start, set_fields, job.deployment in request.get("confirm", ()))
+                if election.mine
+                else (f"[BACKUP_SKIPPED] skipped on this instance: {text_of(election.why)}", {})
             )
         except (BackupFailed, OSError, redis.RedisError) as error:
-            metrics.report(job, run={"ok": False, "at": begun, "reachable": not isinstance(error, NotReachable)})
+            metrics.report(job, run={"ok": False, "at": start, "reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
             forget_copy(job)
-        run = {"ok": True, "at": begun, "seconds": time.time() - begun, "took": whose.mine, "reachable": True}
+        run = {"ok": True, "at": start, "seconds": time.time() - start, "took": election.mine, "reachable": True}
         newest = metrics.report(job, run={**run, **latency})
-    warning = retention.describe_shrink(job.deployment, newest) if whose.mine else ""
-    return {"text": text, "took": whose.mine, "snapshot": newest, "warning": warning}
+    warning = retention.describe_shrink(job.deployment, newest) if election.mine else ""
+    return {"text": text, "took": election.mine, "snapshot": newest, "warning": warning}
 
 
-def _moment(job, request):
-    """Return the moment by which the copies of all shards are one backup: that of the schedule, or an operator's."""
+def _choose_set_time(job, request):
+    """Return the Unix time that identifies the set: the last scheduled time, or the time in a manual request."""
     wanted = request.get("set") if job.verb == "now" else last_moment(job.schedule, time.time())
     return int(wanted or time.time())
 
@@ -71,79 +71,79 @@ def _whose(job):
     if job.has_slots:
         return shards.elected(job, connect(job)(0))
     replication = connect(job)(0).info("replication")
-    whose = elect(replication, job.host, job.nodes)
-    if whose.mine and whose.role == "primary" and job.sentinels:
-        # where the first one is gone, the next one takes it
-        there = [node for node in job.nodes if node["host"] == job.host or answers(node)]
-        whose = elect(replication, job.host, there) if len(there) > 1 else whose
-    if whose.mine and whose.role == "primary" and job.sentinels:
-        # it would tell the Sentinels of one more replica, which they never forget
+    election = elect(replication, job.host, job.nodes)
+    if election.mine and election.role == "primary" and job.sentinels:
+        # If the first candidate is down, the next one takes the backup.
+        reachable = [node for node in job.nodes if node["host"] == job.host or answers(node)]
+        election = elect(replication, job.host, reachable) if len(reachable) > 1 else election
+    if election.mine and election.role == "primary" and job.sentinels:
+        # Sentinel would see the SYNC client as a replica and never forget it.
         raise BackupFailed(
-            f"[BACKUP_NO_REPLICA_AVAILABLE] {text_of(whose.why)}; a primary under Sentinel is not copied, "
-            "wait until a replica is in line"
+            f"[BACKUP_NO_REPLICA_AVAILABLE] {text_of(election.why)}; a primary monitored by Sentinel is never backed "
+            "up directly, so wait until a replica is in sync"
         )
-    return whose
+    return election
 
 
 def connect(job):
-    """Return what gives a client of a database of the instance."""
+    """Return a function that connects to a database of the instance by number."""
     password = job.secret("redis.password").rstrip("\n")
 
-    def of_database(number):
+    def open_database(number):
         client = connection.connect(job.addresses, job.port, password, job.user, number, seconds=60)
-        if job.has_slots:  # whose replicas answer for their keys only to one who says so
+        if job.has_slots:  # Cluster replicas serve reads only after READONLY.
             client.execute_command("READONLY")
         return client
 
-    return of_database
+    return open_database
 
 
-def _take(job, begun, of_set, is_accepted):
+def _take_backup(job, begun, set_fields, is_accepted):
     if connect(job)(0).info("persistence").get("loading"):
-        raise BackupFailed("[BACKUP_SERVER_LOADING] the server still loads its data")
+        raise BackupFailed("[BACKUP_SERVER_LOADING] the server is still loading its data")
     tags = [MANUAL if job.verb == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
-    unused = {"set": _find_unused_set(job, of_set["set"])} if of_set and job.verb != "now" else of_set
+    unused = {"set": _find_unused_set(job, set_fields["set"])} if set_fields and job.verb != "now" else set_fields
     manifest, snapshot = copied(job, *tags, **unused)
     text = (
-        f"[BACKUP_CREATE] {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} bytes, "
-        f"in {time.time() - begun:.1f} s as {snapshot[:8]}"
+        f"[BACKUP_CREATE] backed up {manifest['keys']} keys of {job.host} ({manifest['role']}), {manifest['bytes']} "
+        f"bytes, in {time.time() - begun:.1f} s as {snapshot[:8]}"
     )
     if not job.has_slots:
         _forget(job)
     # The other shards may not join a repeated run, so it must not wait for them.
-    elif job.verb != "now" and unused == of_set and sets.serves_first(sets.ranges_of(manifest)):
-        text += _forget_sets(job, manifest["set"])
+    elif job.verb != "now" and unused == set_fields and sets.serves_first(sets.ranges_of(manifest)):
+        text += _apply_cluster_retention(job, manifest["set"])
     return text, {"worst": manifest["latency"]["worst"]}
 
 
 def copied(job, *tags, **more):
-    """Copy the data of the instance into the repository; return (manifest, id of the snapshot)."""
-    of_database = connect(job)
-    client = of_database(0)
+    """Back up the instance to the repository. Return (manifest, snapshot ID)."""
+    open_database = connect(job)
+    client = open_database(0)
     os.makedirs(job.path("copy"), mode=0o700, exist_ok=True)
     path = job.path("copy", DUMP)
     rdb.room(path, client.info("memory")["used_memory"])
 
     def copy():
         before = keyspace(client)
-        drawn = samples.draw(of_database, before)
+        drawn = samples.draw(open_database, before)
         at = time.time()
         latency = rdb.fetch(job, client, path)
         keys = (before, keyspace(client))
-        drawn = samples.unchanged(of_database, drawn)
+        drawn = samples.unchanged(open_database, drawn)
         return at, keys, drawn, {"latency": latency, **aof.copy(job, job.path("copy"))}
 
     if job.has_slots:
-        (at, keys, drawn, found), of_shard = shards.copied_at_rest(job, client, copy)
-        more.update(of_shard)
-        tags += (FIRST,) if sets.serves_first(sets.ranges_of(of_shard)) else ()
+        (at, keys, drawn, found), shard_fields = shards.copied_at_rest(job, client, copy)
+        more.update(shard_fields)
+        tags += (FIRST,) if sets.serves_first(sets.ranges_of(shard_fields)) else ()
     else:
         at, keys, drawn, found = copy()
     manifest = noted(job, client, path, at, keys, drawn, **found, **more)
     return manifest, store(job, manifest, at, *tags)
 
 
-def _server(client):
+def _describe_server(client):
     state, memory, server = client.info("replication"), client.info("memory"), client.info("server")
     return {
         "role": "primary" if state["role"] == "master" else "replica",
@@ -154,16 +154,16 @@ def _server(client):
 
 
 def noted(job, client, path, at, keys, drawn, **more):
-    """Write down what a copy is, beside it, and return it: what a verification compares it with.
+    """Write and return the backup's manifest, against which it is later verified.
 
-    `keys` are the keyspace before and after, `drawn` samples that were the same before and after.
+    `keys` are the key counts before and after the download. `drawn` are the samples that did not change during it.
     """
     manifest = {
         "deployment": job.deployment,
         "host": job.host,
         "at": at,
         "seconds": round(time.time() - at, 1),
-        **_server(client),
+        **_describe_server(client),
         "keyspace": dict(zip(("before", "after"), keys)),
         "sample": samples.to_json(drawn),
         **more,
@@ -178,32 +178,33 @@ def forget_copy(job):
 
 
 def store(job, manifest, at, *tags):
-    """Put the copy into the repository and return the id of its snapshot; what lists need stands in its tags."""
-    noted_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
+    """Upload the working directory and return the snapshot ID. The tags hold the data needed for listings."""
+    manifest_tags = [f"{name}={manifest[name]}" for name in TAGS if name in manifest]
     databases = "+".join(f"{number}:{keys}" for number, keys in manifest["keyspace"]["after"].items())
-    noted_tags += [f"databases={databases}", f"taken={int(at * 1000)}"]
+    manifest_tags += [f"databases={databases}", f"taken={int(at * 1000)}"]
     words = ["backup", "--host", job.series]
-    words += [word for tag in ("redis", *tags, *noted_tags) for word in ("--tag", tag)]
+    words += [word for tag in ("redis", *tags, *manifest_tags) for word in ("--tag", tag)]
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(at))
     printed = job.restic.objects(*words, "--time", when, *sorted(os.listdir(job.path("copy"))), cwd=job.path("copy"))
     return next(each["snapshot_id"] for each in printed if each.get("message_type") == "summary")
 
 
 def _forget(job, *tags):
-    """Forget by the rules of the deployment, over all its hosts, what was taken by schedule; what was asked for stays a
-    week, the one that was verified last and the way back from a restore stay whatever the rules say. So do the
-    backups that retention.keep_options() protects.
+    """Apply the deployment's retention rules to the scheduled backups of all its hosts.
+
+    Manual backups are kept for a week. The last verified backup, safety backups and the backups that
+    retention.keep_options() protects are always kept.
     """
     protected = retention.keep_options(listed(job.restic.snapshots(job.series)))
     rules = [word for name, count in job.keep.items() for word in (f"--keep-{name}", str(count))]
     for tag, keep, more in ((MANUAL, MANUAL_KEEP, []), (SCHEDULED, rules, ["--prune"])):
-        of = ",".join(("redis", tag, *tags))
-        words = ["forget", "--host", job.series, "--tag", of, "--group-by", "host", "--keep-tag", VERIFIED]
+        tag_filter = ",".join(("redis", tag, *tags))
+        words = ["forget", "--host", job.series, "--tag", tag_filter, "--group-by", "host", "--keep-tag", VERIFIED]
         job.restic.call(*words, *protected, *keep, *more)
 
 
-def _forget_sets(job, moment):
-    """Forget backups of a cluster, once that of this moment is whole; return what an operator has to know."""
+def _apply_cluster_retention(job, moment):
+    """Apply retention to a cluster's backups once this set is complete. Return a warning suffix, or ''."""
     until, name = time.monotonic() + WHOLE_SECONDS, sets.name_of(moment)
     while True:
         lacks = next(each["lacks"] for each in listed(job.restic.snapshots(job.series)) if each["id"] == name)
@@ -211,20 +212,19 @@ def _forget_sets(job, moment):
             break
         if time.monotonic() > until:
             return (
-                f"; [BACKUP_INCOMPLETE] nobody has copied {redis_slots.shown(lacks)}, "
-                "so that no older backup is forgotten"
+                f"; [BACKUP_INCOMPLETE] the backup lacks {redis_slots.shown(lacks)}, so no older backups were deleted"
             )
         time.sleep(5)
-    # one that lacks a shard would be taken for that of its hour
-    _forget_parts(job, moment)
+    # Retention would otherwise keep an incomplete set as the backup of its hour.
+    _delete_incomplete_sets(job, moment)
     _forget(job, FIRST)
-    # those whose first one is gone by the rules
-    _forget_parts(job, moment)
+    # Delete the rest of each set whose first snapshot has just expired.
+    _delete_incomplete_sets(job, moment)
     return ""
 
 
-def _forget_parts(job, moment):
-    """Forget what is left of backups that were taken before this moment, and are not whole."""
+def _delete_incomplete_sets(job, moment):
+    """Delete the incomplete sets that are older than this one."""
     gone = [
         name
         for each in listed(job.restic.snapshots(job.series))

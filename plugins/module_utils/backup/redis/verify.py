@@ -1,4 +1,4 @@
-"""`verify`: restore the newest backup into a server of its own, and compare it with what was noted at its making."""
+"""The `verify` operation: load the newest backup into a temporary server and compare it with its manifest."""
 
 import json
 import os
@@ -14,62 +14,69 @@ from .keyspace import keyspace
 from .listing import chosen, listed
 from .shadow import Shadow
 
-# The repository is read whole, a part each time.
+# Each verification reads one of this many parts of the repository.
 PARTS = 8
 WEEK = 7 * 86400
 
 
 def main(job):
-    """Verify where this instance has the turn."""
+    """Verify the newest backup if this instance is elected."""
     with job.locked():
-        begun = time.time()
+        start = time.time()
         try:
             job.clean()
             if job.has_slots:
-                whose, look = shards.elected(job, take.connect(job)(0)), _verify_shard
+                election, run_verification = shards.elected(job, take.connect(job)(0)), _verify_shard
             else:
-                whose, look = elect(take.connect(job)(0).info("replication"), job.host, job.nodes), _verify
-            text = look(job) if whose.mine else f"[BACKUP_SKIPPED] nothing to do here: {text_of(whose.why)}"
+                election, run_verification = (
+                    elect(take.connect(job)(0).info("replication"), job.host, job.nodes),
+                    _verify,
+                )
+            text = (
+                run_verification(job)
+                if election.mine
+                else f"[BACKUP_SKIPPED] skipped on this instance: {text_of(election.why)}"
+            )
         except (BackupFailed, OSError, redis.RedisError) as error:
-            # what could not be looked at may be whole; that nothing is verified for long is reported by its age
-            found = {"ok": False, "at": begun, "why": str(error)} if isinstance(error, Damaged) else None
+            # Only corruption counts as a failed verification. Other errors show in the age of the last success.
+            found = {"ok": False, "at": start, "why": str(error)} if isinstance(error, Damaged) else None
             metrics.report(job, verify=found, run={"reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
             shutil.rmtree(job.path("verify"), ignore_errors=True)
-        verify = {"ok": True, "at": begun, "seconds": time.time() - begun} if whose.mine else None
+        verify = {"ok": True, "at": start, "seconds": time.time() - start} if election.mine else None
         newest = metrics.report(job, verify=verify, run={"reachable": True})
-    return {"text": text, "took": whose.mine, "snapshot": newest}
+    return {"text": text, "took": election.mine, "snapshot": newest}
 
 
 def _verify(job):
     found = job.restic.snapshots(job.series)
     newest = chosen(listed(found), "latest")
-    manifest = _proven(job, newest)
-    _check(job)
+    manifest = _verify_snapshot(job, newest)
+    _check_repository(job)
     _mark(job, found, newest["id"])
     return (
-        f"[BACKUP_VERIFY] backup {newest['id']} is whole: {manifest['keys']} keys, "
-        f"{len(manifest['sample'])} values compared"
+        f"[BACKUP_VERIFY] backup {newest['id']} is intact: {manifest['keys']} keys, {len(manifest['sample'])} values "
+        "compared"
     )
 
 
 def _verify_shard(job):
-    """Verify the copies of the newest backup of a cluster that are this shard's to look after."""
+    """Verify the snapshots of the newest cluster backup that are assigned to this shard."""
     newest = chosen(listed(job.restic.snapshots(job.series)), "latest")
     slots = shards.observe_shard(take.connect(job)(0)).slots
     own = sets.parts_of(newest, slots)
-    manifests = [_proven(job, part) for part in own]
+    manifests = [_verify_snapshot(job, part) for part in own]
     if sets.serves_first(slots):
-        _check(job)
-    _mark_parts(job, newest["id"], own)
+        _check_repository(job)
+    _mark_shards_verified(job, newest["id"], own)
     keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
-    which = "a shard is" if len(own) == 1 else f"{len(own)} shards are"
-    return f"[BACKUP_VERIFY_SHARD] of backup {newest['id']} {which} whole: {keys} keys, {values} values compared"
+    which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
+    return f"[BACKUP_VERIFY_SHARD] verified {which} of backup {newest['id']}: {keys} keys, {values} values compared"
 
 
-def _proven(job, snapshot):
-    """Load a copy into a server of its own and return its manifest; raises where it is not what was copied."""
+def _verify_snapshot(job, snapshot):
+    """Load a snapshot into a temporary server and return its manifest. Raise Damaged if they differ."""
     shutil.rmtree(job.path("verify"), ignore_errors=True)
     manifest = restored(job.restic, snapshot, job.path("verify"))
     with Shadow(job.path("verify"), manifest["memory"]) as shadow:
@@ -79,13 +86,13 @@ def _proven(job, snapshot):
     return manifest
 
 
-def _check(job):
+def _check_repository(job):
     part = int(time.time() // WEEK) % PARTS + 1
     job.restic.call("check", f"--read-data-subset={part}/{PARTS}")
 
 
 def restored(restic, snapshot, folder):
-    """Restore a snapshot, as listed() has it, into a folder and return its manifest; raises where it is not whole."""
+    """Restore an entry of list_backups() into a directory and return its manifest. Raise Damaged if it is corrupt."""
     os.makedirs(folder, mode=0o700, exist_ok=True)
     rdb.room(os.path.join(folder, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
     restic.call("restore", snapshot["id"], "--target", folder)
@@ -94,77 +101,83 @@ def restored(restic, snapshot, folder):
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
     found = rdb.check(os.path.join(folder, take.DUMP))
     aof.check(folder)
-    # what is stored is what was copied; restic has compared each block with its digest
+    # restic has already verified each block's checksum.
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} has {found[name]} {name}, "
-                f"and had {manifest[name]} when it was taken"
+                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} has {found[name]} {name}, but its manifest "
+                f"records {manifest[name]}"
             )
     return manifest
 
 
 def differences(shadow, manifest):
-    """Yield what a server that has loaded a backup has otherwise than its manifest says."""
+    """Yield a message for each difference between a loaded backup and its manifest."""
     loaded, expired = shadow.loaded()
     if loaded is not None and loaded + expired != manifest["keys"]:
-        yield f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys are loaded and {expired} had expired, of {manifest['keys']}"
-    has = keyspace(shadow.client(0))
+        yield (
+            f"[BACKUP_KEY_COUNT_MISMATCH] {loaded} keys were loaded and {expired} had expired, but the backup should "
+            f"have {manifest['keys']}"
+        )
+    actual = keyspace(shadow.client(0))
     before, after = manifest["keyspace"]["before"], manifest["keyspace"]["after"]
-    for number in sorted({*map(int, before), *map(int, after), *has}):
+    for number in sorted({*map(int, before), *map(int, after), *actual}):
         counts = [each.get(str(number), 0) for each in (before, after)]
-        # keys come and go while a copy is made, and expire before it is loaded
+        # Keys are added and deleted during a backup, and some expire before it is loaded.
         slack = max(counts) // 20 + 100
-        if not min(counts) - slack - manifest["expires"] <= has.get(number, 0) <= max(counts) + slack:
+        if not min(counts) - slack - manifest["expires"] <= actual.get(number, 0) <= max(counts) + slack:
             yield (
-                f"[BACKUP_DATABASE_SIZE_MISMATCH] database {number} has {has.get(number, 0)} keys, "
-                f"and had {' to '.join(map(str, sorted(counts)))}"
+                f"[BACKUP_DATABASE_SIZE_MISMATCH] database {number} has {actual.get(number, 0)} keys, expected "
+                f"{' to '.join(map(str, sorted(counts)))}"
             )
-    noted = samples.from_json(manifest["sample"])
+    sampled = samples.from_json(manifest["sample"])
     now = time.time()
     wrong = {
-        (number, key): was
-        for (number, key), was in noted.items()
-        if not (was[1] and was[1] < now + 2) and not samples.same(samples.digest(shadow.client(number), key), was)
+        (number, key): original
+        for (number, key), original in sampled.items()
+        if not (original[1] and original[1] < now + 2)
+        and not samples.same(samples.digest(shadow.client(number), key), original)
     }
     if wrong and shadow.version == manifest["redis"]:
         yield (
-            f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(noted)} values are others than they were: "
+            f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(sampled)} sampled values differ from the originals: "
             f"{samples.some_of(wrong)}"
         )
 
 
 def _mark(job, snapshots, verified):
-    """Tag a snapshot as the one that was verified last. A repository that only takes more keeps no such mark."""
+    """Move the `verified` tag to a snapshot. This fails without an error on an append-only repository."""
     try:
-        _unmark(job, [each for each in snapshots if each["short_id"] != verified])
-        _tag(job, verified)
+        _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
+        _add_verified_tag(job, verified)
     except BackupFailed as error:
         print(
-            f"[BACKUP_TAG_FAILED] {job.deployment}: that it is verified is told by this host alone: {error}", flush=True
+            f"[BACKUP_TAG_FAILED] {job.deployment}: cannot tag the backup as verified, so only this host reports the "
+            f"result: {error}",
+            flush=True,
         )
 
 
-def _mark_parts(job, name, parts):
-    """Tag copies of a backup of a cluster; the former backup keeps its tags until all of this one have them."""
+def _mark_shards_verified(job, name, parts):
+    """Tag shard snapshots as verified. The previous set keeps its tags until all of this set is tagged."""
     try:
         for part in parts:
-            _tag(job, part["id"])
-        # a tag makes another id
+            _add_verified_tag(job, part["id"])
+        # Tagging changed the snapshot IDs.
         found = job.restic.snapshots(job.series)
         now = next(each for each in listed(found) if each["id"] == name)
         if now["verified"]:
             own = [part["id"] for part in now["parts"]]
-            _unmark(job, [each for each in found if each["short_id"] not in own])
+            _remove_verified_tag(job, [each for each in found if each["short_id"] not in own])
     except BackupFailed as error:
-        print(f"[BACKUP_TAG_FAILED] {job.deployment}: nobody can be told that it is verified: {error}", flush=True)
+        print(f"[BACKUP_TAG_FAILED] {job.deployment}: cannot tag the backup as verified: {error}", flush=True)
 
 
-def _unmark(job, snapshots):
+def _remove_verified_tag(job, snapshots):
     for each in snapshots:
         if "verified" in (each.get("tags") or []):
             job.restic.call("tag", "--remove", "verified", each["short_id"])
 
 
-def _tag(job, name):
+def _add_verified_tag(job, name):
     job.restic.call("tag", "--add", "verified", "--add", f"verified={int(time.time())}", name)
