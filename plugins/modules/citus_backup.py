@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Back up a node of a Citus cluster now, or make a restore point, by the unit that its timer starts."""
+"""Back up a Citus node or create a restore point, using the same systemd unit as the timer."""
 
 import os
 
@@ -11,21 +11,21 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import CO
 
 DOCUMENTATION = r"""
 module: citus_backup
-short_description: Back up a node of a Citus cluster now, or make a restore point
+short_description: Back up a Citus node now, or create a restore point
 description:
-  - Starts the unit that a timer starts at other times, and waits until it has ended. One node is backed up at a time.
+  - Starts the same systemd unit as the backup timer and waits for it to finish. Nodes are backed up one at a time.
   - If O(confirm) names the database, a restore point is accepted as good even if the data has shrunk sharply.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  unit: {description: "The units of the node's backups, without the verb.", type: str, required: true}
-  state: {description: Their folder., type: path, required: true}
-  verb: {description: What is done., type: str, choices: [full, differential, point], required: true}
+  unit: {description: Name prefix of the node's backup units., type: str, required: true}
+  state: {description: State directory of the backup units., type: path, required: true}
+  verb: {description: The operation to run., type: str, choices: [full, differential, point], required: true}
   name: {description: Name of the restore point., type: str, default: ''}
 """
 EXAMPLES = r"""
-- name: Make a restore point before a migration
+- name: Create a restore point before a migration
   cistern.core.citus_backup:
     unit: cistern-citus-backup-citus
     state: /var/lib/cistern/citus-backup/citus
@@ -33,7 +33,7 @@ EXAMPLES = r"""
     name: before-migration
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done.", type: list, returned: always}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 """
 
 SPEC = {
@@ -45,13 +45,13 @@ SPEC = {
 }
 SENTENCES = {
     "full": "[BACKUP_CREATE] take a full backup of this node",
-    "differential": "[BACKUP_CREATE] back up what has changed on this node since the last full backup",
-    "point": "[BACKUP_CREATE_RESTORE_POINT] make a restore point of all nodes",
+    "differential": "[BACKUP_CREATE] take a differential backup of this node",
+    "point": "[BACKUP_CREATE_RESTORE_POINT] create a restore point on all nodes",
 }
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     if module.check_mode:
@@ -61,7 +61,7 @@ def main():
     try:
         found = programs.run(params["verb"], {key: value for key, value in request.items() if value})
     except Refused as error:
-        problem = with_context("No backup", with_default("[BACKUP_FAILED]", error))
+        problem = with_context("Backup failed", with_default("[BACKUP_FAILED]", error))
         module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
     if found.get("warning"):
         module.warn(found["warning"])

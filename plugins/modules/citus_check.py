@@ -1,13 +1,13 @@
 #!/usr/bin/python
-"""What ansible-doc says of the action citus_check, which runs on the controller and has no module."""
+"""Documentation for the citus_check action plugin, which runs on the controller and has no module code."""
 
 DOCUMENTATION = r"""
 module: citus_check
 short_description: Validate the inventory of a Citus cluster
 description:
-  - Runs on the controller, before a host is changed. All errors are reported at once.
-  - Looks at all hosts of the groups C(citus_coordinator) and C(citus), which C(cistern_groups) can rename. If the
-    play has no member of C(citus), its hosts are the nodes.
+  - Runs on the controller before any host is changed, and reports all errors together.
+  - Validates all hosts in the groups C(citus_coordinator) and C(citus), which C(cistern_groups) can rename. If the play
+    has no member of C(citus), its hosts are the nodes.
   - Fails if C(serial) puts the nodes into different batches.
 author: Cistern (@cistern)
 version_added: 0.1.0
@@ -16,16 +16,16 @@ extends_documentation_fragment:
 options:
   names:
     description:
-      - The variable in which the verb of a removal is told what leaves, such as V(citus_remove). Those nodes are
+      - Name of the variable that holds the target of a removal, such as V(citus_remove). The selected nodes are
         returned as absent.
     type: str
     default: ''
   machines:
-    description: Whether what the hosts said of themselves counts too.
+    description: Whether to also validate the inventory against the observed state of the hosts.
     type: bool
     default: false
   observed:
-    description: The register in which they have said it, the result of M(cistern.core.observe).
+    description: Name of the variable that holds the registered result of M(cistern.core.observe).
     type: str
     default: __citus_observed
   rotating:
@@ -33,12 +33,12 @@ options:
     type: bool
     default: false
   upgrading:
-    description: Whether the version is being changed. That of a host is then not compared with the inventory.
+    description: Whether this is an upgrade, in which installed versions may differ from the inventory.
     type: bool
     default: false
 """
 EXAMPLES = r"""
-- name: Validate the inventory of Citus
+- name: Validate the Citus inventory
   cistern.core.citus_check:
   register: __citus_check
   run_once: true
@@ -49,14 +49,14 @@ nodes:
   type: list
   elements: dict
   returned: success
-coordinator: {description: The first of the nodes., type: dict, returned: success}
-database: {description: The database of the application., type: str, returned: success}
-role: {description: The role of the application., type: str, returned: success}
+coordinator: {description: The coordinator's entry in C(nodes)., type: dict, returned: success}
+database: {description: The application's database., type: str, returned: success}
+role: {description: The application's database user., type: str, returned: success}
 names:
-  description: By which nodes know those whose certificate somebody else has issued.
+  description: Common names accepted in externally issued node certificates.
   type: list
   elements: str
   returned: success
 lost: {description: Hosts that were confirmed as lost and need a restore., type: list, elements: str, returned: success}
-claims: {description: By host what its machine must have free., type: dict, returned: success}
+claims: {description: Resources that each host must have available., type: dict, returned: success}
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Make the nodes of a Citus cluster those of the inventory, in both directions."""
+"""Add, drain and remove the nodes of a Citus cluster to match the inventory."""
 
 import os
 import time
@@ -30,16 +30,16 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 
 DOCUMENTATION = r"""
 module: citus_node
-short_description: Make the nodes of a Citus cluster those of the inventory
+short_description: Add, drain and remove the nodes of a Citus cluster
 description:
-  - Adds and activates the nodes that are V(present). Empties those that are V(absent), waits until their shards have
-    moved, and removes them. A node that the inventory lacks is told in C(notes) and left alone.
-  - Nothing is touched unless every node answers and the shards that have to move can be moved.
+  - Adds and activates V(present) nodes. Drains V(absent) nodes, waits for their shards to move, and removes them. A
+    node that is not in the inventory is reported in C(notes) and left unchanged.
+  - Changes nothing unless all nodes are reachable and the required shard moves are possible.
   - No node is added or removed while a node lacks shards or holds the data of another node or cluster.
-  - Shards move in the background of the server. A run that is interrupted is finished by the next one. Where a move
-    fails or the time is over, the moves are ended, and the node that was to be emptied may hold shards again.
-  - Runs on the coordinator's host, as root or as O(user). Used through the action of the same name, which runs it again
-    every O(poll) seconds and prints how far the moves are.
+  - Shards move in the background, and the next run completes an interrupted one. If a move fails or times out, the
+    moves are cancelled and the draining node accepts shards again.
+  - Runs on the coordinator as root or O(user). The action plugin of the same name calls the module every O(poll)
+    seconds and prints the progress.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -47,30 +47,30 @@ extends_documentation_fragment:
   - cistern.core.postgres_connection.moves
 options:
   coordinator:
-    description: Where the workers reach the coordinator.
+    description: The coordinator and the address at which workers reach it.
     type: dict
     required: true
     suboptions:
-      host: {description: Its inventory name., type: str, required: true}
-      address: {description: Its address., type: str, required: true}
-      port: {description: Its port., type: int, default: 5432}
+      host: {description: Inventory host name., type: str, required: true}
+      address: {description: IP address or DNS name., type: str, required: true}
+      port: {description: TCP port., type: int, default: 5432}
   nodes:
     description: The workers.
     type: list
     elements: dict
     required: true
     suboptions:
-      host: {description: Its inventory name., type: str, required: true}
-      address: {description: Its address., type: str, required: true}
-      port: {description: Its port., type: int, default: 5432}
-      state: {description: Whether it is a node., type: str, choices: [present, absent], default: present}
-      shards: {description: Whether it may hold shards., type: bool, default: true}
-  rebalance: {description: Whether shards are moved until they are even., type: bool, default: false}
-  free_bytes: {description: "Free bytes on the disk of each node, by its C(address port).", type: dict, default: {}}
-  prove: {description: Whether every node shall open a connection to every other anew., type: bool, default: false}
+      host: {description: Inventory host name., type: str, required: true}
+      address: {description: IP address or DNS name., type: str, required: true}
+      port: {description: TCP port., type: int, default: 5432}
+      state: {description: Whether it belongs to the cluster., type: str, choices: [present, absent], default: present}
+      shards: {description: Whether the worker may hold shards., type: bool, default: true}
+  rebalance: {description: Whether to rebalance the shards across the workers., type: bool, default: false}
+  free_bytes: {description: "Free disk space of each node, keyed by C(address port).", type: dict, default: {}}
+  prove: {description: Whether to test node-to-node connections even without changes., type: bool, default: false}
 """
 EXAMPLES = r"""
-- name: Declare the nodes
+- name: Add two workers and remove a third
   cistern.core.citus_node:
     database: chat
     coordinator: {host: citus1, address: 10.0.0.10}
@@ -82,22 +82,22 @@ EXAMPLES = r"""
   become: true
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-notes: {description: What was found and left alone., type: list, returned: on success}
-health: {description: "What is not whole, as sentences.", type: list, returned: on success}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+notes: {description: Warnings about conditions that were left unchanged., type: list, returned: on success}
+health: {description: Health problems of the cluster., type: list, returned: on success}
 moving:
-  description: How far the shard moves are, with C(done), C(total) and C(message); the next run follows them.
+  description: Progress of the shard moves, with C(done), C(total) and C(message). Call again to keep waiting.
   type: dict
   returned: while shards move
 """
 
 SPEC = NODES
-# A rebalance is planned from sizes, which change while it moves: after it, it may be worth another one.
+# Shard sizes change during a rebalance, so another round may be needed.
 ROUNDS = 4
 
 
 def apply(connection, step: Step, want: Want, until):
-    """Take one step; return how far the shard moves are where they are still under way."""
+    """Run one step. Return the progress if shard moves are still running, otherwise None."""
     do, address = step["do"], citus_cluster.parts(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
         citus_sql.run(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
@@ -120,27 +120,27 @@ def apply(connection, step: Step, want: Want, until):
         citus_sql.run(connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address)
         citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     elif do == "remove":
-        # what a move left on this node could not be deleted once it is gone
+        # Shards that a move left on this node cannot be deleted after its removal.
         citus_sql.run(connection, "CALL pg_catalog.citus_cleanup_orphaned_resources()")
         citus_sql.run(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     return None
 
 
-def _lags(node):
+def _is_unsynced(node):
     return node["active"] and not node["synced"]
 
 
 def wait_for_sync(connection, seconds=60):
-    """The server lets the others know of a move within some seconds, and refuses every change until then."""
+    """Wait for metadata to sync to all active nodes. Citus rejects node changes until then."""
     until = time.monotonic() + seconds
-    while late := [name for name, node in citus_cluster.nodes(connection).items() if _lags(node)]:
+    while late := [name for name, node in citus_cluster.nodes(connection).items() if _is_unsynced(node)]:
         if time.monotonic() > until:
-            raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] {', '.join(late)} has not got the metadata within {seconds} s")
+            raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] metadata did not sync to {', '.join(late)} within {seconds} s")
         time.sleep(0.2)
 
 
 def put_back(connection, want: Want):
-    """End the moves, and let the nodes that were to be emptied hold shards again: new tables would spare them."""
+    """Cancel the moves and allow shards on the draining nodes again, so that new tables use them."""
     citus_moves.stop(connection)
     found = citus_cluster.nodes(connection)
     for node in want["nodes"]:
@@ -150,7 +150,7 @@ def put_back(connection, want: Want):
 
 
 def take(module, connection, want: Want):
-    """Take the steps, look again, and go on until none is left; return {steps, notes, diff, moving}."""
+    """Observe, plan and apply until no steps remain. Return {steps, notes, health, diff, moving}."""
     hosts, until = names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": []}
     for _round in range(ROUNDS):
@@ -171,8 +171,8 @@ def take(module, connection, want: Want):
                 undone = ""
                 if step["do"] in ("drain", "move", "wait"):
                     put_back(connection, want)
-                    undone = " The moves were ended; what has moved stays, and the next run goes on from there."
-                problem = with_context(f"To {text_of(text)}", citus_sql.coded_message(error))
+                    undone = " The moves were cancelled. Completed moves remain; rerun to continue."
+                problem = with_context(f"Failed to {text_of(text)}", citus_sql.coded_message(error))
                 module.fail_json(msg=f"{problem}.{undone}", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
@@ -181,16 +181,18 @@ def take(module, connection, want: Want):
 
 
 def prove(module, connection, want: Want, result):
-    """After a change, fail with the connections that are refused: those that stand say nothing of the next one."""
+    """After a change, fail if nodes cannot open new connections to each other. Open ones would hide the problem."""
     if module.check_mode or "moving" in result or not (want["prove"] or result["steps"]):
         return
-    closed = citus_health.refused(connection, names(want))
-    if closed:
+    failed = citus_health.refused(connection, names(want))
+    if failed:
         text = (
-            "[CITUS_NODE_CONNECTION_REFUSED] The change is made, "
-            f"and a connection that the cluster lives on is refused: {'; '.join(closed)}."
+            "[CITUS_NODE_CONNECTION_REFUSED] The change was applied, but connections between nodes fail: "
+            f"{'; '.join(failed)}."
         )
-        module.fail_json(msg=f"{text} The log of the second says why.", changed=bool(result["steps"]), **result)
+        module.fail_json(
+            msg=f"{text} Check the PostgreSQL log on the target node.", changed=bool(result["steps"]), **result
+        )
 
 
 def diff(want: Want, have: Have):
@@ -199,7 +201,7 @@ def diff(want: Want, have: Have):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
@@ -208,10 +210,10 @@ def main():
             prove(module, connection, want, result)
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=with_context("No cluster", f"{error}."), steps=[])
+            module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
         have = fresh(want)
         result = {"steps": [describe(step, names(want)) for step in plan(want, have)], "diff": diff(want, have)}
-        result["notes"] = [f"[CITUS_NOT_PROVISIONED] everything is new: {text_of(error)}"]
+        result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {text_of(error)}"]
     except Refused as error:
         module.fail_json(msg=refusal(error), steps=[])
     except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:

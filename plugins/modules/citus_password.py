@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Give the application of a Citus database its password, which may be another one while clients have the old one."""
+"""Set or rotate the application's password for a Citus database."""
 
 import os
 import time
@@ -13,34 +13,34 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import gu
 
 DOCUMENTATION = r"""
 module: citus_password
-short_description: Give the application of a Citus database its password, also while clients have the old one
+short_description: Set or rotate the application's password for a Citus database
 description:
-  - A role of PostgreSQL has one password. So an application has two, which take turns; the second acts as the first.
+  - A PostgreSQL role has only one password, so the application has two roles that alternate at each rotation. The
+    second role acts as the first.
   - Runs on each node, as root or as O(user).
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
 options:
-  roles: {description: "Both, the one that owns the database first.", type: list, elements: str, required: true}
-  role: {description: "The one that has the password, or gets it. Not for V(observe).", type: str, default: ''}
-  password: {description: The password., type: str, required: true}
+  roles: {description: "Both roles, the database owner first.", type: list, elements: str, required: true}
+  role: {description: The role that receives the password. Ignored by V(observe)., type: str, default: ''}
+  password: {description: The password to set., type: str, required: true}
   phase:
     description:
-      - V(alone) gives the role the password, and takes that of the other one away. V(beside) leaves the other one.
-      - V(wait) waits for clients that have the password of the other one. One that connects for each request and reads
-        its settings now and then is not seen, so it takes the whole time, unless every application was restarted with
-        the new one; then until nobody is connected as the other one, and nobody has come as it for a while.
-      - V(observe) reports which of them is in use.
+      - V(alone) sets the role's password and removes that of the other role. V(beside) keeps both passwords valid.
+      - V(wait) gives clients time to switch to the new password. It waits for the full O(seconds), because short-lived
+        connections can go unnoticed. With O(restarted), it ends once the other role has had no sessions for 10 seconds.
+      - V(observe) reports which role is in use.
     type: str
     choices: [observe, alone, beside, wait]
     default: alone
-  nodes: {description: "Names in certificates of nodes, which are no clients.", type: list, elements: str, default: []}
-  seconds: {description: For how long to wait., type: int, default: 300}
-  restarted: {description: "Whether every application was restarted, in V(wait).", type: bool, default: false}
+  nodes: {description: Node certificate names that V(wait) ignores., type: list, elements: str, default: []}
+  seconds: {description: Grace period for V(wait) in seconds., type: int, default: 300}
+  restarted: {description: Whether all applications were restarted. For V(wait)., type: bool, default: false}
 """
 EXAMPLES = r"""
-- name: Let the application in
+- name: Set the application's password
   cistern.core.citus_password:
     database: postgres
     roles: [chat_app, chat_app_b]
@@ -48,9 +48,9 @@ EXAMPLES = r"""
     password: "{{ citus_password }}"
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-role: {description: "The one in use; empty where there is none yet.", type: str, returned: with phase observe}
-left: {description: Who is still connected as the other one., type: list, returned: with phase wait}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+role: {description: The role in use. Empty if none exists yet., type: str, returned: with phase observe}
+left: {description: Sessions that are still connected as the other role., type: list, returned: with phase wait}
 """
 
 SPEC = {
@@ -63,7 +63,7 @@ SPEC = {
     "seconds": {"type": "int", "default": 300},
     "restarted": {"type": "bool", "default": False},
 }
-# A client that connects for each request is not there between two of them.
+# A client that connects for each request has no session between requests.
 QUIET_SECONDS = 10
 
 
@@ -76,7 +76,7 @@ def observe(module):
 
 
 def give(module):
-    """Bring the roles to what is wanted of them."""
+    """Create the roles and set their passwords."""
     params = module.params
     roles, password = params["roles"], params["password"]
 
@@ -88,16 +88,16 @@ def give(module):
     try:
         with citus_sql.connected(module) as connection:
 
-            def look():
+            def replan():
                 return plan(citus_roles.observe(connection, roles, password))
 
-            def take(steps):
+            def apply_steps(steps):
                 for step in steps:
                     citus_roles.apply(connection, step, roles, password)
 
-            steps = look()
+            steps = replan()
             result = {"steps": [citus_roles.describe(step) for step in steps]}
-            converge(module, steps, take, look, citus_roles.describe, result)
+            converge(module, steps, apply_steps, replan, citus_roles.describe, result)
     except citus_sql.Absent:
         if not module.check_mode:
             raise
@@ -106,7 +106,7 @@ def give(module):
 
 
 def wait(module):
-    """Wait until the time is over or, where all were restarted, nobody has come as the other role for a while."""
+    """Wait for the grace period or, if all applications were restarted, until the other role is idle."""
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]
     began = seen = time.monotonic()
@@ -121,7 +121,7 @@ def wait(module):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
         {"observe": observe, "alone": give, "beside": give, "wait": wait}[module.params["phase"]](module)

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Move the shards of a Citus cluster until they are even, or end what moves them."""
+"""Rebalance the shards of a Citus cluster, or cancel a running rebalance."""
 
 import os
 import time
@@ -24,13 +24,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import gu
 
 DOCUMENTATION = r"""
 module: citus_rebalance
-short_description: Move the shards of a Citus cluster until they are even
+short_description: Rebalance the shards of a Citus cluster
 description:
-  - Starts a rebalance in the background of the server and follows it. Moves that are under way are followed first.
-  - In check mode it tells the moves that the server would make.
-  - Where a move fails or the time is over, the moves are ended; a shard that has moved stays where it is.
-  - Runs on the coordinator's host, as root or as O(user). Used through the action of the same name, which runs it again
-    every O(poll) seconds and prints how far the moves are.
+  - Starts a background rebalance and waits for it. If a rebalance is already running, waits for that one first.
+  - In check mode, reports the moves that Citus would make.
+  - If a move fails or times out, the rebalance is cancelled. Completed moves remain.
+  - Runs on the coordinator as root or O(user). The action plugin of the same name calls the module every O(poll)
+    seconds and prints the progress.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -42,8 +42,8 @@ options:
     type: list
     elements: dict
     default: []
-  stop: {description: End the moves that are under way instead., type: bool, default: false}
-  strategy: {description: Strategy of the server; its default where it is empty., type: str, default: ''}
+  stop: {description: Cancel the running rebalance instead of starting one., type: bool, default: false}
+  strategy: {description: Citus rebalance strategy. Empty selects the default., type: str, default: ''}
 """
 EXAMPLES = r"""
 - name: Rebalance the shards
@@ -52,18 +52,18 @@ EXAMPLES = r"""
     seconds: 7200
   become: true
 
-- name: End what moves shards
+- name: Cancel the running rebalance
   cistern.core.citus_rebalance:
     database: chat
     stop: true
   become: true
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-notes: {description: What each node holds., type: list, returned: on success}
-moves: {description: "Each with C(tables), C(bytes), C(from) and C(to).", type: list, returned: on success}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+notes: {description: Shard count and size of each node., type: list, returned: on success}
+moves: {description: "Moves with C(tables), C(bytes), C(from) and C(to).", type: list, returned: on success}
 moving:
-  description: How far the shard moves are, with C(done), C(total) and C(message); the next run follows them.
+  description: Progress of the shard moves, with C(done), C(total) and C(message). Call again to keep waiting.
   type: dict
   returned: while shards move
 """
@@ -77,7 +77,7 @@ SPEC = {
     "seconds": {"type": "int", "default": 3600},
     "poll": {"type": "int", "default": 5},
 }
-# It is planned from sizes, which change while shards move: after a rebalance it may be worth another one.
+# Shard sizes change during a rebalance, so another round may be needed.
 ROUNDS = 4
 
 
@@ -88,7 +88,7 @@ def observe(connection, want: Want) -> Have:
 
 
 def apply(connection, step: Step, want: Want, until):
-    """Take one step; return how far the shard moves are where they are still under way."""
+    """Run one step. Return the progress if shard moves are still running, otherwise None."""
     if step["do"] == "start":
         citus_moves.start(connection, want["shard_transfer_mode"], want["strategy"] or None)
     elif step["do"] == "stop":
@@ -101,7 +101,7 @@ def apply(connection, step: Step, want: Want, until):
 
 
 def take(module, connection, want: Want):
-    """Take the steps, look again, and go on until none is left; return {steps, notes, moves, moving}."""
+    """Observe, plan and apply until no steps remain. Return {steps, notes, moves, moving}."""
     hosts, until = names(want), time.monotonic() + want["seconds"]
     result: dict = {"steps": [], "moves": []}
     for _round in range(ROUNDS):
@@ -118,15 +118,15 @@ def take(module, connection, want: Want):
                 moving = apply(connection, step, want, until)
             except (citus_sql.Error, Failed) as error:
                 citus_moves.stop(connection)
-                problem = with_context(f"To {text_of(describe(step, hosts))}", citus_sql.coded_message(error))
-                module.fail_json(msg=f"{problem}. The moves were ended.", changed=True, **result)
+                problem = with_context(f"Failed to {text_of(describe(step, hosts))}", citus_sql.coded_message(error))
+                module.fail_json(msg=f"{problem}. The moves were cancelled.", changed=True, **result)
             if moving:
                 return {**result, "moving": moving}
     return result
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
         with citus_sql.connected(module) as connection:

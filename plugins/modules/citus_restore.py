@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Restore one node of a Citus cluster, a phase at a time, so that all nodes go together."""
+"""Run one phase of a restore on a Citus node, so that all nodes advance together."""
 
 import os
 
@@ -15,37 +15,37 @@ from ansible_collections.cistern.core.plugins.module_utils.host.programs import 
 
 DOCUMENTATION = r"""
 module: citus_restore
-short_description: Restore one node of a Citus cluster, a phase at a time
+short_description: Run one phase of a restore on a Citus node
 description:
-  - A cluster is restored to one moment of all its nodes. Until all of them have that data beside their own,
-    and have counted it, no client notices anything. The data of before stays.
-  - What cannot be done is returned as C(problem), so that the play can have all nodes as they were; then it fails.
-  - Used through the action of the same name, which renders the files.
+  - All nodes are restored to the same restore point. Clients are unaffected until every node has fetched and verified
+    its data in a separate directory. The previous data is kept.
+  - Errors are returned in C(problem), so that the play can roll back all nodes before it fails.
+  - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
   phase:
     description:
-      - V(observe) reads how far a restore is, and what there is to restore.
-      - V(fetch) restores beside the data, V(close) stops the server, V(replace) starts it with the restored data,
-        V(prove) asks the cluster, on its coordinator, and V(finish) lets clients in, or takes all back.
+      - V(observe) reports the progress of any restore, and the available restore points.
+      - V(fetch) restores into a separate directory, V(close) stops the server, V(replace) starts it with the restored
+        data, V(prove) verifies the cluster on the coordinator, and V(finish) admits clients or rolls back.
     type: str
     choices: [observe, fetch, close, replace, prove, finish]
     required: true
   node:
-    description: C(version), C(cluster), C(data_dir), C(port), C(database), and C(roles) of the application.
+    description: The node's C(version), C(cluster), C(data_dir), C(port), C(database) and application C(roles).
     type: dict
     required: true
-  password: {description: "That of the application, which it has before it is let in.", type: str, default: ''}
-  unit: {description: "The units of the node's backups, without the verb.", type: str, required: true}
-  state: {description: Their folder., type: path, required: true}
-  plan: {description: What is meant for this node., type: dict, default: {}}
-  source: {description: "The repository of another cluster: texts by the name of their file.", type: dict, default: {}}
-  hba: {description: "The file C(pg_hba.conf), as C(open) and as C(closed).", type: dict, default: {}}
-  problems: {description: "What came up; then V(finish) takes all back.", type: list, elements: str, default: []}
+  password: {description: The application password to set before admitting clients., type: str, default: ''}
+  unit: {description: Name prefix of the node's backup units., type: str, required: true}
+  state: {description: State directory of the backup units., type: path, required: true}
+  plan: {description: The restore plan for this node., type: dict, default: {}}
+  source: {description: Configuration files of another cluster's repository by name., type: dict, default: {}}
+  hba: {description: The C(open) and C(closed) versions of C(pg_hba.conf)., type: dict, default: {}}
+  problems: {description: "Earlier errors. If any, V(finish) rolls back.", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
-- name: Observe what there is to restore
+- name: List the restore points
   cistern.core.citus_restore:
     phase: observe
     node:
@@ -59,14 +59,14 @@ EXAMPLES = r"""
     state: /var/lib/cistern/citus-backup/citus
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done.", type: list, returned: always}
-notes: {description: "What was found, and where the data of before lies.", type: list, returned: when taken}
-problem: {description: "Why the phase could not be done, or empty.", type: str, returned: always}
-journal: {description: How far a restore is on this node., type: dict, returned: always}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+notes: {description: Row counts and the location of the previous data., type: list, returned: when taken}
+problem: {description: The error if the phase failed. Otherwise empty., type: str, returned: always}
+journal: {description: Progress of the restore on this node., type: dict, returned: always}
 points: {description: "Restore points, the newest first.", type: list, returned: when observed}
 backups: {description: "The backups of each node, by its stanza.", type: dict, returned: when observed}
 disk: {description: "C(data_dir), C(is_mount) and the C(free) bytes next to it.", type: dict, returned: when observed}
-away: {description: "Why the repository does not tell, or empty.", type: str, returned: when observed}
+away: {description: The error if the repository is unavailable., type: str, returned: when observed}
 """
 
 SPEC = {
@@ -84,7 +84,7 @@ ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Abs
 
 
 def observe(params, programs):
-    """Return the journal, and what the repository has, or why nobody can tell; what is on the nodes needs none."""
+    """Return the journal, disk space and repository contents. A repository error is returned in `away`."""
     found = {"journal": journals.read(params["state"]), "points": [], "backups": {}, "away": ""}
     found["disk"] = observe_disk(params["node"]["data_dir"])
     try:
@@ -95,17 +95,16 @@ def observe(params, programs):
 
 
 def take(params, programs):
-    """Take a phase; return (steps, notes, problem)."""
+    """Run a phase and return (steps, notes, problem)."""
     restore, phase = Restore(params["node"], programs, params["plan"], params["hba"]), params["phase"]
     if phase == "finish" and params["problems"]:
         if params["plan"].get("let_in"):
             problems = "; ".join(params["problems"])
             raise Failed(
-                f"{problems}. [RESTORE_ROLLBACK_REFUSED] Other nodes have let clients in already, "
-                "so nothing is taken back"
+                f"{problems}. [RESTORE_ROLLBACK_REFUSED] Cannot roll back because other nodes already admit clients"
             )
-        restore.take_back()
-        return ["[RESTORE_ROLL_BACK] have everything as it was"], [], ""
+        restore.roll_back()
+        return ["[RESTORE_ROLL_BACK] roll back to the state before the restore"], [], ""
     steps = [describe(phase, params["node"], params["plan"])]
     if phase == "prove":
         return steps, [], "; ".join(restore.prove())
@@ -115,7 +114,7 @@ def take(params, programs):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     programs = Programs(params["unit"], params["state"], "citus.yml")
@@ -134,7 +133,7 @@ def main():
             module.fail_json(msg=with_context("Nothing was changed", result["problem"]), steps=[])
         if params["phase"] == "finish":
             module.fail_json(
-                msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Run this again, which goes on", changed=True, steps=[]
+                msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Rerun the playbook to resume", changed=True, steps=[]
             )
     module.exit_json(changed=bool(result["steps"]), journal=journals.read(params["state"]), **result)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Converge the PostgreSQL server of one Citus node: its cluster, its files, the settings it runs with."""
+"""Configure a Citus node's PostgreSQL server: its database cluster, files and active settings."""
 
 import os
 
@@ -18,16 +18,16 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import gu
 
 DOCUMENTATION = r"""
 module: citus_server
-short_description: Converge the PostgreSQL server of one Citus node, by a reload where that is enough
+short_description: Configure the PostgreSQL server of a Citus node
 description:
-  - Makes a database cluster of its own, writes its settings, C(pg_hba.conf), C(pg_ident.conf) and certificates, and
-    lets the server read them again.
-  - Memory and connections follow from the machine and from the number of nodes; the inventory is laid over that.
-  - New settings are read by the installed server, libraries included, before they replace anything.
-  - A restart happens only where the server says that a setting waits for one.
+  - Creates a dedicated database cluster, writes its settings, C(pg_hba.conf), C(pg_ident.conf) and certificates, and
+    reloads the server.
+  - Memory and connection settings are computed from the hardware and the node count. The inventory overrides them.
+  - New settings and libraries are validated by the installed server before they are applied.
+  - The server is restarted only if a changed setting or an upgraded package requires it.
   - If the server fails with a new configuration, the previous one is restored.
   - Replacing a lost data directory, reducing durability and blocking writes require O(confirm).
-  - Used through the action of the same name, which renders the files.
+  - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -38,54 +38,54 @@ options:
   host: {description: Inventory name of the node., type: str, required: true}
   version: {description: Major version of PostgreSQL., type: str, required: true}
   cluster: {description: Name of the database cluster., type: str, required: true}
-  data_dir: {description: Folder of its data., type: path, required: true}
-  port: {description: Its TCP port., type: int, required: true}
-  address: {description: Address at which the other nodes reach it., type: str, required: true}
-  addresses: {description: Addresses it listens on., type: list, elements: str, required: true}
-  nodes: {description: How many nodes there are., type: int, required: true}
-  clients: {description: Connections of the application to one node., type: int, required: true}
+  data_dir: {description: Data directory., type: path, required: true}
+  port: {description: TCP port., type: int, required: true}
+  address: {description: Address at which the other nodes reach this node., type: str, required: true}
+  addresses: {description: Addresses to listen on., type: list, elements: str, required: true}
+  nodes: {description: Number of nodes in the cluster., type: int, required: true}
+  clients: {description: Maximum application connections per node., type: int, required: true}
   layers:
-    description: Settings that are laid over the baseline, in this order; null takes one away.
+    description: Settings that override the baseline, in order. A null value removes a setting.
     type: list
     elements: dict
     default: []
-  conf: {description: "The file of settings, with its header as content."}
-  files: {description: Other files of the node; without content it is a folder.}
+  conf: {description: The settings file. Its content is the header to which the settings are appended.}
+  files: {description: Other files of the node. An entry without content is a directory.}
   tls:
     description:
-      - Its certificate. C(ca), C(certificate) and C(key) are paths, C(ca_content) the CAs it trusts, C(authority) the
-        one that signs, C(names) what the certificate has to name, C(days_left) when a new one is due, C(rotate) whether
-        one is due in any case, and C(certificate_content) the one that the CA has given.
+      - The node's certificate. C(ca), C(certificate) and C(key) are paths. C(ca_content) holds the trusted CAs,
+        C(authority) the signing CA, C(names) the required subject names, and C(certificate_content) a newly signed
+        certificate. It is renewed C(days_left) days before expiry, or immediately if C(rotate) is true.
     type: dict
     required: true
-  database: {description: "The application's C(name) and C(role).", type: dict, required: true}
-  archive_command: {description: "What puts WAL into a repository; empty is no archive.", type: str, default: ''}
+  database: {description: The application database's C(name) and C(roles)., type: dict, required: true}
+  archive_command: {description: PostgreSQL's C(archive_command). Empty disables archiving., type: str, default: ''}
   password: {description: Password of the application's role., type: str, required: true}
   phase:
     description:
-      - V(change) does everything but a restart, and tells in C(pending) what waits for one.
-      - V(trust) writes the CAs that are trusted, and the names of nodes, so that all of them know what one will show.
-      - V(restart) restarts if something waits for it, so that a play can let one node go after the other.
+      - V(change) applies everything except a restart, and returns the changes that need one in C(pending).
+      - V(trust) writes the trusted CAs and node names, so that all nodes accept a new certificate before it is used.
+      - V(restart) restarts the server if needed. It is a separate phase so that a play can restart one node at a time.
       - V(revert) restores the previous settings if the new ones still need a restart.
     type: str
     choices: [trust, change, restart, revert]
     default: change
-  packages: {description: Packages to look for., type: list, elements: str, default: []}
+  packages: {description: Packages to inspect., type: list, elements: str, default: []}
   upgrades:
-    description: Packages that apt is about to replace, each with the version that it C(gets).
+    description: Packages that APT is about to upgrade, each with its new version in C(gets).
     type: dict
     default: {}
-  other_files: {description: Files to look for., type: list, elements: str, default: []}
-  claims: {description: What the machine must have free., type: dict, default: {}}
+  other_files: {description: Additional files to inspect., type: list, elements: str, default: []}
+  claims: {description: Resources that the host must have available., type: dict, default: {}}
 """
 EXAMPLES = r"""
-- name: Write the settings and make the server run with them
+- name: Apply the settings
   cistern.core.citus_server: {version: '15', cluster: citus}  # the role passes the other options
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-pending: {description: What waits for a restart., type: list, returned: always}
-notes: {description: What differs and is not ours., type: list, returned: always}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+pending: {description: Changes that need a restart., type: list, returned: always}
+notes: {description: Confirmed risks and settings overridden outside the inventory., type: list, returned: always}
 """
 
 SPEC = {
@@ -96,9 +96,9 @@ SPEC = {
 
 
 def restarting(steps: list[Step], reports_only) -> list[Step]:
-    """Return the steps of a restart, none where nothing restarts. After an upgrade its files may be due too.
+    """Return the steps for the restart phase, or [] if no restart is needed.
 
-    In check mode the first phase has reported them.
+    An upgrade can also change files. In check mode (`reports_only`), the change phase has already reported them.
     """
     if not any(step["do"] == "restart" for step in steps):
         return []
@@ -106,22 +106,22 @@ def restarting(steps: list[Step], reports_only) -> list[Step]:
 
 
 def trusted(want, have):
-    """Return the paths of the files by which a node knows another one: the CAs, and names where there is a cluster."""
+    """Return the files that authenticate other nodes: the CA file, and pg_ident.conf if the cluster exists."""
     return [want["tls"]["ca"], *([f"{folder(want)}/pg_ident.conf"] if have["exists"] else [])]
 
 
 def trust(module):
-    """Write the CAs that are trusted, and for whom, and let a server that runs read them."""
+    """Write the trusted CAs and node names, and reload a running server."""
     want, have = look(module.params)
     want["files"] = [file for file in want["files"] if file["path"] in trusted(want, have)]
-    due = [file["path"] for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
-    steps: list[Step] = [{"do": "write", "path": path} for path in due]
-    if due and have["running"]:
+    outdated = [file["path"] for file in want["files"] if files.differs(file, have["files"].get(file["path"]))]
+    steps: list[Step] = [{"do": "write", "path": path} for path in outdated]
+    if outdated and have["running"]:
         steps.append({"do": "reload"})
     if not module.check_mode:
         for step in steps:
             apply(step, want, have)
-    module.exit_json(changed=bool(due), steps=[describe(step, want) for step in steps])
+    module.exit_json(changed=bool(outdated), steps=[describe(step, want) for step in steps])
 
 
 def revert(module):
@@ -136,7 +136,7 @@ def revert(module):
 def take(module):
     want, have = look(module.params)
     if module.check_mode and want["tls"]["authority"] and not have["tls"]["trusts"]:
-        # the phase of trust has told of it
+        # The trust phase has already reported these files.
         want["files"] = [file for file in want["files"] if file["path"] not in trusted(want, have)]
     steps = plan(want, have)
     if want["restart"]:
@@ -163,8 +163,8 @@ def take(module):
         module.params["tls"]["rotate"] = False
         want, have = look(module.params)
         steps = plan(want, have)
-        left = [step for step in steps if step["do"] != "report"]
-        settled(module, left, lambda step: describe(step, want), result)
+        remaining = [step for step in steps if step["do"] != "report"]
+        settled(module, remaining, lambda step: describe(step, want), result)
         if not steps:
             rollback.discard(want)
     result["pending"] = [describe(step, want) for step in steps if step["do"] == "report"]
@@ -172,7 +172,7 @@ def take(module):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
         {"trust": trust, "revert": revert}.get(module.params["phase"], take)(module)

@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Distribute the tables of a Citus database as the inventory says."""
+"""Distribute the tables of a Citus database as the inventory declares."""
 
 import os
 
@@ -17,13 +17,14 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import gu
 
 DOCUMENTATION = r"""
 module: citus_table
-short_description: Distribute the tables of a Citus database as the inventory says
+short_description: Distribute the tables of a Citus database
 description:
-  - Distributes a local table, or makes it a reference table, one statement each, in the order that foreign keys and
-    colocation ask for. Keys, columns and foreign keys of all of them are checked before the first.
-  - A table that is distributed differently is refused, with the statement that changes it; nothing is undistributed.
-  - A table that is not there yet is told in C(notes).
-  - Runs on the coordinator's host, as root or as O(user).
+  - Converts local tables to distributed or reference tables, one statement each, in the order that foreign keys and
+    colocation require. The keys and columns of all tables are checked first.
+  - If a table is already distributed differently, the module fails and shows the SQL that changes it. It never
+    undistributes a table.
+  - Tables that do not exist yet are reported in C(notes).
+  - Runs on the coordinator as root or O(user).
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
@@ -33,9 +34,9 @@ options:
     description:
       - The tables by name, with their schema if it is not C(public). Each has a C(type), which is C(distributed) (the
         default), C(reference) or C(local).
-      - A distributed one has a C(column), and may have C(colocate_with) and C(shard_count).
-      - C(colocate_with) is C(default) or C(none) as Citus means it, the name of a table, or any other name, which holds
-        the tables that have it together.
+      - A distributed table requires C(column), and accepts C(colocate_with) and C(shard_count).
+      - C(colocate_with) is Citus's C(default) or C(none), a table name, or a group name of your choice. Tables with the
+        same group name are colocated.
     type: dict
     required: true
 """
@@ -52,15 +53,15 @@ EXAMPLES = r"""
   become: true
 """
 RETURN = r"""
-steps: {description: "What was done or, in check mode, would be done, in order.", type: list, returned: always}
-notes: {description: What was found and left alone., type: list, returned: on success}
+steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
+notes: {description: Warnings about conditions that were left unchanged., type: list, returned: on success}
 """
 
 SPEC = TABLES
 
 
 def apply(connection, step: Step):
-    """Take one step, in a transaction of its own."""
+    """Run one step in its own transaction."""
     for name, value in step["settings"].items():
         citus_sql.run(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
     if step["do"] == "reference":
@@ -74,7 +75,7 @@ def apply(connection, step: Step):
 
 
 def main():
-    os.umask(0o022)  # the session's may keep services from what is made for them
+    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, done = module.params["tables"], []
     try:
@@ -90,16 +91,16 @@ def main():
                 settled(module, plan(want, have), describe, {"steps": done})
     except citus_sql.Absent as error:
         if not module.check_mode:
-            module.fail_json(msg=with_context("No cluster", f"{error}."), steps=[])
+            module.fail_json(msg=with_context("The cluster is not available", f"{error}."), steps=[])
         module.exit_json(
-            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no table is there yet: {text_of(error)}"]
+            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {text_of(error)}"]
         )
     except Refused as error:
         module.fail_json(msg=refusal(error), steps=done)
     except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
         problem = f"{citus_sql.coded_message(error)}."
         if done:
-            problem = with_context(f"To {text_of(done[-1])}", problem)
+            problem = with_context(f"Failed to {text_of(done[-1])}", problem)
         module.fail_json(msg=problem, steps=done, changed=bool(done))
     module.exit_json(changed=bool(steps), steps=[describe(step) for step in steps], notes=notes(want, have))
 

@@ -1,4 +1,4 @@
-"""A PostgreSQL server of this machine: a connection over its socket, as the OS user whose name the role has."""
+"""Connect to a local PostgreSQL server over its Unix socket with peer authentication, and run queries."""
 
 import contextlib
 import os
@@ -10,40 +10,42 @@ from ..host.codes import with_default
 try:
     import psycopg2
     import psycopg2.extras
-except ImportError:  # a fresh host in check mode: there is no server to ask yet
+except ImportError:  # A new host in check mode has neither the driver nor a server.
     psycopg2 = None  # type: ignore[assignment]
 
 Error = psycopg2.Error if psycopg2 else RuntimeError
-# Two runs at once would each plan from what the other changes. A run that was killed keeps its lock until the server
-# has ended its last statement.
+# This advisory lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server
+# finishes its last statement.
 LOCK = "pg_catalog.hashtext('cistern')"
 # Session settings that give a deadline to observations, and to changes that wait for another session's lock.
 OBSERVE_TIMEOUT, LOCK_TIMEOUT = {"timeout": "statement_timeout=2min"}, {"timeout": "lock_timeout=5min"}
 
 
 class Absent(Exception):
-    """There is no server, database or extension yet, which is no error in a check run of the first day."""
+    """The server, database or extension does not exist yet. This is expected in check mode on a new host."""
 
 
 class Busy(Exception):
-    """Another run is still at work."""
+    """Another run holds the advisory lock."""
 
 
 @contextlib.contextmanager
 def acting_as(name):
-    """Be the OS user for a moment: a server knows the one that connects by his number."""
+    """Temporarily switch the effective UID to an OS user, for peer authentication."""
     before = os.geteuid()
     try:
-        number = pwd.getpwnam(name).pw_uid
+        uid = pwd.getpwnam(name).pw_uid
     except KeyError:
-        raise Absent(f"[CITUS_OS_USER_MISSING] there is no user {name} on this machine") from None
-    if number == before:
+        raise Absent(f"[CITUS_OS_USER_MISSING] OS user {name} does not exist on this host") from None
+    if uid == before:
         yield
         return
     try:
-        os.seteuid(number)
+        os.seteuid(uid)
     except PermissionError:
-        raise RuntimeError(f"[CITUS_BECOME_REQUIRED] this has to run as root or as {name} (become: true)") from None
+        raise RuntimeError(
+            f"[CITUS_BECOME_REQUIRED] this module must run as root or {name}; set become: true"
+        ) from None
     try:
         yield
     finally:
@@ -51,25 +53,30 @@ def acting_as(name):
 
 
 def options():
-    """Return what a session of the superuser begins with.
+    """Return the libpq options for a superuser session.
 
-    Who owns the database can put functions and operators into it, which must not be found before those of the server.
+    search_path is restricted because the database owner could define functions and operators that mask built-in ones.
     """
     return f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog".strip()
 
 
 def short(name):
-    """Return a table's name without the schema that everybody uses."""
+    """Return a table name without the `public` schema."""
     return name.removeprefix("public.")
 
 
 def connect(params):
-    """Return a connection that commits each statement; `params` are those of options.CONNECTION and a timeout."""
+    """Return an autocommit connection. `params` are options.CONNECTION, optionally with a `timeout` setting.
+
+    Raises Absent if the driver, server or database is missing.
+    """
     if psycopg2 is None:
         raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")
     socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
     if not os.path.exists(socket):
-        raise Absent(f"[CITUS_SERVER_NOT_RUNNING] no server listens on port {params['port']}: there is no {socket}")
+        raise Absent(
+            f"[CITUS_SERVER_NOT_RUNNING] no server is listening on port {params['port']}: {socket} does not exist"
+        )
     try:
         with acting_as(params["user"]):
             connection = psycopg2.connect(
@@ -93,7 +100,7 @@ def connect(params):
 
 @contextlib.contextmanager
 def connected(module):
-    """Connect, and keep other runs out unless this one only looks."""
+    """Yield a connection for a module. Except in check mode, it holds the advisory lock."""
     connection = connect({**module.params, **LOCK_TIMEOUT})
     try:
         if not module.check_mode:
@@ -104,36 +111,36 @@ def connected(module):
 
 
 def rows(connection, query, parameters=None):
-    """Return what a query finds, each row a dictionary."""
+    """Run a query and return its rows as dictionaries."""
     with connection.cursor() as cursor:
         cursor.execute(query, parameters)
         return [dict(row) for row in cursor.fetchall()]
 
 
 def value(connection, query, parameters=None):
-    """Return the first value that a query finds, None where it finds nothing."""
+    """Return the first column of a query's first row, or None if there are no rows."""
     found = rows(connection, query, parameters)
     return next(iter(found[0].values())) if found else None
 
 
 def run(connection, statement, parameters=None):
-    """Run a statement whose result nobody reads."""
+    """Execute a statement and discard its result."""
     with connection.cursor() as cursor:
         cursor.execute(statement, parameters)
 
 
 def quoted(connection, name):
-    """Return a name as it stands in a statement."""
+    """Quote an SQL identifier."""
     return psycopg2.extensions.quote_ident(name, connection)
 
 
 def verifier(connection, role, password):
-    """Return what the server keeps of a password, so that no statement has to show it."""
+    """Return the SCRAM hash of a password, so that no statement contains the plain text."""
     return psycopg2.extensions.encrypt_password(password, role, scope=connection, algorithm="scram-sha-256")
 
 
 def take_lock(connection, seconds=60):
-    """Keep other runs out until this connection ends; raise Busy where one is still at work after so many seconds."""
+    """Hold the advisory lock until the connection closes. Raise Busy if it is not available within `seconds`."""
     until = time.monotonic() + seconds
     while not value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
         if time.monotonic() > until:
@@ -144,7 +151,7 @@ def take_lock(connection, seconds=60):
                 f" WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint",
             )
             queries = "; ".join(f"process {each['pid']}, for {each['since']}: {each['query']}" for each in other)
-            raise Busy(f"[CITUS_RUN_IN_PROGRESS] another run is still at work ({queries}); run again when it is over")
+            raise Busy(f"[CITUS_RUN_IN_PROGRESS] another run is in progress ({queries}); retry when it has finished")
         time.sleep(1)
 
 
@@ -156,11 +163,11 @@ def coded_message(error):
 
 
 def sentence(error):
-    """Return what a server says, with its detail and its hint, in one line."""
-    queries = getattr(error, "diag", None)
+    """Return a database error's message, detail and hint on one line."""
+    diagnostics = getattr(error, "diag", None)
     parts = (
-        [queries.message_primary, queries.message_detail, queries.message_hint]
-        if queries and queries.message_primary
+        [diagnostics.message_primary, diagnostics.message_detail, diagnostics.message_hint]
+        if diagnostics and diagnostics.message_primary
         else []
     )
     return " ".join(" ".join(part.split()) for part in parts if part).rstrip(".") or " ".join(

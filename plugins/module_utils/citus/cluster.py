@@ -1,4 +1,4 @@
-"""What a Citus cluster says of itself, asked on its coordinator: nodes, shards, tables, whether every node answers."""
+"""Query the state of a Citus cluster on its coordinator: nodes, shards, tables and connectivity."""
 
 from __future__ import annotations
 
@@ -25,19 +25,19 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import Ri
 
 # The coordinator's key in Cluster["metadata"]. An empty coordinator has no registered endpoint.
 COORDINATOR = "coordinator"
-# Asked at each node over the connections that Citus itself uses: address, password and certificate are proven with it.
-_QUESTION = """SELECT pg_catalog.json_build_object(
+# Runs on each node over Citus's own connections, which also tests the address and authentication.
+_PROBE_QUERY = """SELECT pg_catalog.json_build_object(
     'extension', (SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'),
     'read_only', pg_catalog.current_setting('transaction_read_only')::boolean,
     'wal_level', pg_catalog.current_setting('wal_level'))"""
-# Reference tables (t) have a copy everywhere, and local tables (colocation 0) stay where they are.
+# Reference tables (t) are on every node, and local tables (colocation 0) never move.
 _MOVABLE = "p.repmodel <> 't' AND p.colocationid <> 0"
 _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.classid = 'pg_class'::regclass
     AND d.objid = p.logicalrelid AND d.refclassid = 'pg_extension'::regclass AND d.deptype = 'e')"""
 
 
 def refusal(error):
-    """Return the reasons as a person may read them."""
+    """Format the reasons of a Refused exception as one message."""
     if len(error.args) == 1:
         return with_context("Nothing was changed", f"{error}.")
     return "\n".join(
@@ -46,22 +46,23 @@ def refusal(error):
 
 
 def endpoint_of(node: Node) -> str:
-    """Return where a node is reached, as one word: as the cluster has written it, whose rows are found by it."""
+    """Return "address port", spelled exactly as in pg_dist_node."""
     return f"{node['address']} {node['port']}"
 
 
 def parts(endpoint):
-    """Return address and port of a place."""
+    """Split an endpoint into (address, port)."""
     address, _space, port = endpoint.rpartition(" ")
     return address, int(port)
 
 
 def identity(connection) -> Server:
-    """Return what this server is; raise Absent where the database has no Citus."""
+    """Return the server's Citus version, node group and port. Raise Absent if the extension is missing."""
     version = citus_sql.value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     if version is None:
         raise citus_sql.Absent(
-            "[CITUS_EXTENSION_MISSING] the database has no extension citus: CREATE EXTENSION citus, on every node"
+            "[CITUS_EXTENSION_MISSING] the citus extension is not installed in the database; run CREATE EXTENSION "
+            "citus on every node"
         )
     return {
         "extension": version,
@@ -71,7 +72,7 @@ def identity(connection) -> Server:
 
 
 def observe(connection, endpoints) -> Cluster:
-    """Return the state of the cluster; `endpoints` are nodes that it may not know yet."""
+    """Return the cluster's state. `endpoints` are additional nodes to probe, which may not be registered yet."""
     server, known = identity(connection), nodes(connection)
     answered = answers(connection, [*known, *endpoints])
     metadata = collect_metadata(connection, known, answered)
@@ -81,9 +82,9 @@ def observe(connection, endpoints) -> Cluster:
         "nodes": known,
         "job": job(connection),
         "answers": answered,
-        "shards": shards(connection, known, _all_answer(known, answered) and not find_damage(metadata, {})),
+        "shards": shards(connection, known, _is_all_reachable(known, answered) and not find_damage(metadata, {})),
         "bare": bare(connection),
-        "local": _local(connection),
+        "local": _probe_local_hostname(connection),
     }
 
 
@@ -136,15 +137,15 @@ def find_damage(metadata: dict[str, Metadata], hosts) -> list[Risk]:
 
 def is_intact(have: Cluster) -> bool:
     """Whether every registered node responds and holds its shards."""
-    return _all_answer(have["nodes"], have["answers"]) and not find_damage(have["metadata"], {})
+    return _is_all_reachable(have["nodes"], have["answers"]) and not find_damage(have["metadata"], {})
 
 
-def _all_answer(known, answered) -> bool:
+def _is_all_reachable(known, answered) -> bool:
     return all(answered[endpoint]["ok"] for endpoint in known)
 
 
 def nodes(connection) -> dict[str, NodeState]:
-    """Return {endpoint: what Citus knows of the node}; the coordinator is the one of group 0."""
+    """Return {endpoint: state} from pg_dist_node. The coordinator has group 0."""
     found = citus_sql.rows(
         connection,
         "SELECT nodename, nodeport, groupid, isactive, metadatasynced, shouldhaveshards FROM pg_catalog.pg_dist_node"
@@ -162,8 +163,8 @@ def nodes(connection) -> dict[str, NodeState]:
 
 
 def answers(connection, endpoints) -> dict[str, Answer]:
-    """Return {endpoint: {ok, message, extension, wal_level}}."""
-    return {endpoint: _answer(*row) for endpoint, row in _query_nodes(connection, endpoints, _QUESTION).items()}
+    """Probe each endpoint. Return {endpoint: {ok, message, extension, wal_level, read_only}}."""
+    return {endpoint: _parse_probe(*row) for endpoint, row in _query_nodes(connection, endpoints, _PROBE_QUERY).items()}
 
 
 def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
@@ -183,7 +184,7 @@ def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
     return {f"{row['node_name']} {row['node_port']}": (row["success"], row["result"]) for row in found}
 
 
-def _answer(success, result) -> Answer:
+def _parse_probe(success, result) -> Answer:
     if not success:
         return {"ok": success, "message": " ".join(result.split()), "extension": None, "wal_level": None}
     found = json.loads(result)
@@ -197,7 +198,7 @@ def _answer(success, result) -> Answer:
 
 
 def shards(connection, known, sizes) -> dict[str, Shards]:
-    """Return {endpoint: {count, bytes}} of the shards that can be moved; bytes None where not every node answers."""
+    """Return {endpoint: {count, bytes}} of the movable shards. `bytes` is None unless `sizes` is true."""
     found = citus_sql.rows(
         connection,
         "SELECT n.nodename || ' ' || n.nodeport AS place, count(*) AS count FROM pg_catalog.pg_dist_placement pl"
@@ -218,7 +219,7 @@ def shards(connection, known, sizes) -> dict[str, Shards]:
 
 
 def bare(connection) -> list[str]:
-    """Return the tables whose rows logical replication cannot tell apart."""
+    """Return the distributed and reference tables that lack the replica identity needed for logical replication."""
     found = citus_sql.rows(
         connection,
         "SELECT c.oid::regclass::text AS name FROM pg_catalog.pg_dist_partition p"
@@ -228,13 +229,13 @@ def bare(connection) -> list[str]:
     return [citus_sql.short(row["name"]) for row in found]
 
 
-# A condition on a row c of pg_class.
+# SQL condition: the pg_class row `c` has a replica identity.
 IDENTIFIED = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
 
 
 def job(connection) -> Job | None:
-    """Return the shard moves that are under way: {id, state}, or None."""
+    """Return {id, state} of the active rebalance job, or None."""
     found = citus_sql.rows(
         connection,
         "SELECT job_id AS id, state::text FROM pg_catalog.pg_dist_background_job WHERE job_type = 'rebalance'"
@@ -244,7 +245,7 @@ def job(connection) -> Job | None:
 
 
 def planned(connection, strategy=None) -> list[Move]:
-    """Return the moves that a rebalance would make; the shards of one group that move together are one."""
+    """Return the moves that a rebalance would make. Colocated shards count as one move."""
     found = citus_sql.rows(
         connection,
         "SELECT m.table_name::text AS name, m.shardid AS shard, p.colocationid AS colocation,"
@@ -256,7 +257,7 @@ def planned(connection, strategy=None) -> list[Move]:
         (strategy,),
     )
     sizes = {}
-    if found:  # the plan itself says 0 for all of them
+    if found:  # The plan reports every size as 0.
         sizes = {
             row["shard"]: row["bytes"]
             for row in citus_sql.rows(
@@ -272,8 +273,8 @@ def planned(connection, strategy=None) -> list[Move]:
     return list(moves.values())
 
 
-def _local(connection) -> Local:
-    """Whether this server reaches itself under the name that its background work uses."""
+def _probe_local_hostname(connection) -> Local:
+    """Probe this server at citus.local_hostname, which its background workers connect to."""
     name = citus_sql.value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
     port = citus_sql.value(connection, "SELECT pg_catalog.current_setting('port')")
     endpoint = f"{name} {port}"
@@ -281,27 +282,26 @@ def _local(connection) -> Local:
 
 
 def unmovable(have: Cluster, mode, hosts) -> list[str]:
-    """Return why no shard could be moved: each would be tried again for half an hour."""
+    """Return the problems that would make every shard move fail. Citus would retry each move for half an hour."""
     problems = []
     if not have["local"]["ok"]:
         problems.append(
-            f"[CITUS_LOCAL_HOSTNAME_UNREACHABLE] this server does not reach itself as {have['local']['name']} "
-            f"({have['local']['message']}), which shard moves need: set citus.local_hostname to its own address"
+            "[CITUS_LOCAL_HOSTNAME_UNREACHABLE] shard moves require this server to reach itself at "
+            f"{have['local']['name']} ({have['local']['message']}); set citus.local_hostname to its own address"
         )
     if mode == "block_writes":
         return problems
     for endpoint, answer in have["answers"].items():
         if answer["ok"] and answer["wal_level"] != "logical":
             problems.append(
-                f"[CITUS_WAL_LEVEL_NOT_LOGICAL] {hosts.get(endpoint, endpoint)} has wal_level {answer['wal_level']}: "
-                "set it to logical, which needs a restart, or take shard_transfer_mode block_writes"
+                f"[CITUS_WAL_LEVEL_NOT_LOGICAL] {hosts.get(endpoint, endpoint)} has wal_level {answer['wal_level']}; "
+                "set it to logical and restart, or use shard_transfer_mode block_writes"
             )
     if have["bare"] and mode == "auto":
         several = len(have["bare"]) > 1
         problems.append(
-            f"[CITUS_REPLICA_IDENTITY_MISSING] {', '.join(have['bare'])} {'have' if several else 'has'} no primary key "
-            "and no replica identity, so the rows cannot be told apart while shards move: give "
-            f"{'each' if several else 'it'} one (ALTER TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or take "
-            "shard_transfer_mode block_writes"
+            f"[CITUS_REPLICA_IDENTITY_MISSING] {', '.join(have['bare'])} {'have' if several else 'has'} no primary "
+            f"key or replica identity, which shard moves require; add one to {'each' if several else 'it'} (ALTER "
+            f"TABLE {have['bare'][0]} REPLICA IDENTITY FULL), or use shard_transfer_mode block_writes"
         )
     return problems

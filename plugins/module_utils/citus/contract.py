@@ -1,4 +1,4 @@
-"""What a Citus cluster says of itself; an endpoint is "address port", as the cluster has written it."""
+"""Types for the observed state of a Citus cluster. An endpoint is "address port", spelled as in pg_dist_node."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ class Node(typing.TypedDict):
 
 
 class NodeState(typing.TypedDict):
-    # 0 is the coordinator's
+    # 0 for the coordinator.
     group: int | None
     active: bool
-    # it has the metadata
+    # Whether the node has the current metadata.
     synced: bool
-    # it may hold shards
+    # pg_dist_node.shouldhaveshards
     takes: bool
 
 
@@ -38,7 +38,7 @@ class Local(Answer):
 
 class Shards(typing.TypedDict):
     count: int
-    # None where not every node answers
+    # None if any node is unreachable.
     bytes: int | None
 
 
@@ -74,7 +74,7 @@ class Cluster(Server):
     job: Job | None
     answers: dict[str, Answer]
     shards: dict[str, Shards]
-    # tables whose rows logical replication cannot tell apart
+    # Tables without a replica identity.
     bare: list[str]
     local: Local
 

@@ -1,4 +1,4 @@
-"""What is not whole of a Citus cluster, as its coordinator sees it, and the connections that its nodes live on."""
+"""Check the health of a Citus cluster and the connections between its nodes."""
 
 import contextlib
 import typing
@@ -11,20 +11,20 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 
 
 def health(have: Cluster, hosts) -> list[str]:
-    """Return what is not whole, as sentences; `hosts` are {endpoint: inventory host}. Pure."""
+    """Return a message for each problem in the observed state. `hosts` is {endpoint: inventory host}. Pure."""
     found = [str(risk) for risk in citus_cluster.find_damage(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
             found.append(f"[CITUS_NODE_UNREACHABLE] {name} is unreachable ({answer['message']})")
         elif not node["active"]:
-            found.append(f"[CITUS_NODE_INACTIVE] {name} is inactive: nothing is asked of its shards")
+            found.append(f"[CITUS_NODE_INACTIVE] {name} is inactive, so its shards are not queried")
         elif answer.get("read_only"):
             found.append(
                 f"[CITUS_NODE_READ_ONLY] {name} rejects writes: it is in recovery or has default_transaction_read_only"
             )
         elif not node["synced"]:
-            found.append(f"[CITUS_METADATA_NOT_SYNCED] {name} has not got the metadata: it takes no queries")
+            found.append(f"[CITUS_METADATA_NOT_SYNCED] {name} cannot serve queries because its metadata is not in sync")
     return found
 
 
@@ -44,10 +44,9 @@ def find_problems(params) -> list[str]:
 
 
 def refused(connection, hosts) -> list[str]:
-    """Let every node open a connection to every other; return those that are refused, as sentences.
+    """Test a connection from every node to every other. Return "from A to B" for each one that fails.
 
-    Citus' own citus_check_cluster_node_health() asks each node to connect to each; all of it in sessions of this run,
-    so with the certificates, names and rules of now.
+    citus_check_cluster_node_health() opens new connections, so it tests the current certificates and pg_hba.conf rules.
     """
     rows = citus_sql.rows(
         connection,

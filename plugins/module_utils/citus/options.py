@@ -1,4 +1,4 @@
-"""What every module that asks a database is told: where it is, and as whom. Imports no driver."""
+"""Connection options shared by the Citus modules. This file does not import the database driver."""
 
 CONNECTION = {
     "database": {"type": "str", "required": True},
@@ -6,5 +6,5 @@ CONNECTION = {
     "socket_dir": {"type": "path", "default": "/var/run/postgresql"},
     "user": {"type": "str", "default": "postgres"},
 }
-# How shards are moved, in the server's words.
+# Values of Citus's shard_transfer_mode.
 TRANSFER_MODES = ("auto", "force_logical", "block_writes")

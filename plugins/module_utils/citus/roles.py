@@ -1,8 +1,8 @@
-"""As whom an application logs in: two roles take turns when its password changes, since a role has one password.
+"""Manage the application's two login roles. They alternate at each rotation, because a role has only one password.
 
-The first owns the database. The other one acts as it: what it makes belongs to the first, and it may do the same.
-Which of them is in use is seen by their passwords: one has none, except while a password changes. The first may always
-log in, since nodes know each other by certificates and act as it.
+The first role owns the database. The second acts as the first, with the same privileges and object ownership. Except
+during a rotation, only the active role has a password. The first role always has LOGIN, because nodes connect to each
+other as that role with certificates.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
 
-# The longest name that the server takes.
+# PostgreSQL's maximum identifier length.
 LONGEST = 63
 CHANGES_PASSWORD = Hazard(
     Effect.BLOCKS_WRITES, safeguard="Open sessions continue, and the password in the inventory remains valid."
@@ -27,17 +27,17 @@ STEP_HAZARDS = {"make": HARMLESS, "let in": HARMLESS, "give": CHANGES_PASSWORD, 
 
 class Role(typing.TypedDict):
     login: bool
-    # whether it has a password, and whether that is the wanted one
+    # Whether the role has a password, and whether it is the requested one.
     has: bool
     fits: bool
 
 
 class State(typing.TypedDict):
-    # the one with the wanted password, else the one that has any
+    # The role with the requested password, or else a role with any password.
     name: str
-    # the one that a new password is for; empty where each has another one, and clients may use either
+    # The role to receive a new password. Empty if both have other passwords, which clients may be using.
     next: str
-    # whether the one in use has the wanted password, and the other one has none
+    # Whether the active role has the requested password and the other has none.
     whole: bool
 
 
@@ -47,12 +47,12 @@ class Step(typing.TypedDict):
 
 
 def names(role: str) -> list[str]:
-    """Return both roles of an application, the one that owns its database first."""
+    """Return the names of both application roles, the database owner first."""
     return [role, f"{role[: LONGEST - 2]}_b"]
 
 
 def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
-    """Return what there is of the roles, by name."""
+    """Return {name: state} for the roles that exist."""
     found = citus_sql.rows(
         connection,
         "SELECT rolname AS name, rolcanlogin AS login, rolpassword AS hash FROM pg_catalog.pg_authid"
@@ -66,17 +66,17 @@ def observe(connection, roles: list[str], password: str) -> dict[str, Role]:
 
 
 def state(roles: list[str], have: dict[str, Role]) -> State | None:
-    """Return what a run has to know of the roles, None where there is none yet."""
+    """Determine the active role and the next one. Return None if the first role does not exist."""
     if roles[0] not in have:
         return None
-    fitting, having = ([name for name in roles if name in have and have[name][key]] for key in ("fits", "has"))
-    name = [*fitting, *having, *roles][0]
-    free = [each for each in roles if each not in having]
-    return {"name": name, "next": [*fitting, *free, ""][0], "whole": plan(roles, have, name, True) == []}
+    matching, with_password = ([name for name in roles if name in have and have[name][key]] for key in ("fits", "has"))
+    name = [*matching, *with_password, *roles][0]
+    free = [each for each in roles if each not in with_password]
+    return {"name": name, "next": [*matching, *free, ""][0], "whole": plan(roles, have, name, True) == []}
 
 
 def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> list[Step]:
-    """Return the steps by which a role gets the password; `alone` says whether the other one loses its own."""
+    """Return the steps that set the password on `role`. If `alone` is true, the other role's password is removed."""
     steps: list[Step] = [
         {"do": "let in" if name in have else "make", "role": name}
         for name in dict.fromkeys([roles[0], role])
@@ -89,7 +89,7 @@ def plan(roles: list[str], have: dict[str, Role], role: str, alone: bool) -> lis
 
 
 def give(connection, roles: list[str], role: str, password: str) -> None:
-    """Give a role the password, and take that of the other one away; without a name, the one that is in use."""
+    """Set the password on `role`, or on the active role if it is empty, and remove the other role's password."""
     have = observe(connection, roles, password)
     in_use = state(roles, have)
     for step in plan(roles, have, role or (in_use["name"] if in_use else roles[0]), alone=True):
@@ -97,18 +97,18 @@ def give(connection, roles: list[str], role: str, password: str) -> None:
 
 
 def describe(step: Step) -> str:
-    """Return a step as the sentence that the operator reads."""
-    sentences = {
-        "make": "[CITUS_ROLE_CREATE] make the role {role}",
-        "let in": "[CITUS_ROLE_ALLOW_LOGIN] let {role} log in",
-        "give": "[CITUS_PASSWORD_SET] give {role} the password of the inventory",
-        "take": "[CITUS_PASSWORD_REMOVE] take the password of {role} away",
+    """Return the message for a step."""
+    messages = {
+        "make": "[CITUS_ROLE_CREATE] create role {role}",
+        "let in": "[CITUS_ROLE_ALLOW_LOGIN] allow {role} to log in",
+        "give": "[CITUS_PASSWORD_SET] set the password of {role} from the inventory",
+        "take": "[CITUS_PASSWORD_REMOVE] remove the password of {role}",
     }
-    return sentences[step["do"]].format(**step)
+    return messages[step["do"]].format(**step)
 
 
 def apply(connection, step: Step, roles: list[str], password: str) -> None:
-    """Take one step. No password is in a statement, only what the server keeps of it."""
+    """Run one step. Statements contain only the password's hash."""
     role, first = (citus_sql.quoted(connection, name) for name in (step["role"], roles[0]))
     if step["do"] == "make":
         citus_sql.run(connection, f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
@@ -118,14 +118,14 @@ def apply(connection, step: Step, roles: list[str], password: str) -> None:
         citus_sql.run(connection, f"ALTER ROLE {role} PASSWORD NULL")
     else:
         if role != first:
-            _act_as(connection, role, first, _settings(connection, roles[0]))
+            _act_as(connection, role, first, _read_role_settings(connection, roles[0]))
         citus_sql.run(
             connection, f"ALTER ROLE {role} PASSWORD %s", [citus_sql.verifier(connection, step["role"], password)]
         )
 
 
-def _settings(connection, role):
-    """Return what an operator has set for a role by ALTER ROLE, for each database or all."""
+def _read_role_settings(connection, role):
+    """Return the settings made with ALTER ROLE ... SET, globally or per database."""
     return citus_sql.rows(
         connection,
         "SELECT coalesce(' IN DATABASE ' || pg_catalog.quote_ident(datname), '') AS place,"
@@ -137,11 +137,11 @@ def _settings(connection, role):
 
 
 def _act_as(connection, role, first, settings):
-    """Let a role act as the first one from its login on, with the settings of that."""
+    """Make `role` switch to the first role at login, and copy that role's settings to it."""
     citus_sql.run(connection, "BEGIN")
     citus_sql.run(connection, f"ALTER ROLE {role} RESET ALL")
     for each in settings:
-        # a list such as search_path is spelled by the server itself
+        # FROM CURRENT lets the server quote list values such as search_path.
         citus_sql.run(connection, "SELECT pg_catalog.set_config(%s, %s, true)", [each["name"], each["value"]])
         citus_sql.run(connection, f"ALTER ROLE {role}{each['place']} SET {each['name']} FROM CURRENT")
     citus_sql.run(connection, f"ALTER ROLE {role} SET role = {first}")
@@ -149,7 +149,7 @@ def _act_as(connection, role, first, settings):
 
 
 def left(connection, roles: list[str], nodes: list[str]) -> list[str]:
-    """Return who is connected as one of these roles, by its password: `nodes` are names in their certificates."""
+    """Describe each client session of these roles. Sessions with a certificate name in `nodes` are excluded."""
     found = citus_sql.rows(
         connection,
         "SELECT usename || ' from ' || coalesce(host(client_addr), 'this machine') || ' ' || application_name AS text"
@@ -163,13 +163,13 @@ def left(connection, roles: list[str], nodes: list[str]) -> list[str]:
 
 
 def fits(password, verifier):
-    """Whether a password is the one of a verifier, SCRAM-SHA-256$<iterations>:<salt>$<stored>:<server> (RFC 5803)."""
+    """Whether a password matches a hash of the form SCRAM-SHA-256$<iterations>:<salt>$<stored>:<server> (RFC 5803)."""
     found = re.fullmatch(r"SCRAM-SHA-256\$(\d+):([^$]+)\$([^:]+):(.+)", verifier or "")
     if not found:
         return False
     iterations, salt, stored, _server = found.groups()
-    with contextlib.suppress(ValueError):  # the server takes one that cannot be prepared as it is
-        # here, and not on top: who has Redis alone needs no collection of PostgreSQL on the controller
+    with contextlib.suppress(ValueError):  # Like the server, use the raw password if SASLprep rejects it.
+        # Imported late, so that Redis-only users do not need the community.postgresql collection.
         from ansible_collections.community.postgresql.plugins.module_utils.saslprep import saslprep
 
         password = saslprep(password)

@@ -1,6 +1,6 @@
-"""Shard moves of Citus, which its background workers make: start them, follow them, end them.
+"""Start, monitor and cancel Citus shard moves.
 
-They go on without whoever started them. So a run that is killed loses nothing, and the next one finds them under way.
+Moves run in background workers. They continue if a run is interrupted, and the next run resumes monitoring.
 """
 
 import re
@@ -12,14 +12,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import tex
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
 
-# Citus tries a move again after 5, after 20 and then each 60 seconds, 30 times,
-# which is half an hour of waiting for nothing.
+# Give up after this many failures. Citus itself retries after 5 s, 20 s and then every 60 s for half an hour.
 TRIES = 3
 ENDED = ("finished", "cancelled", "failed")
 
 
 def start(connection, mode, strategy=None, drain_only=False):
-    """Start the moves; return the job, or None where there is nothing to move."""
+    """Start a rebalance and return its job ID, or None if there is nothing to move."""
     return citus_sql.value(
         connection,
         "SELECT pg_catalog.citus_rebalance_start(rebalance_strategy := %s, drain_only := %s,"
@@ -29,7 +28,7 @@ def start(connection, mode, strategy=None, drain_only=False):
 
 
 def progress(connection, job, hosts):
-    """Return how far a job is: {job, state, done, total, message, failed}."""
+    """Return a job's progress as {job, state, done, total, message, failed}."""
     state = citus_sql.value(
         connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
     )
@@ -40,25 +39,25 @@ def progress(connection, job, hosts):
         (job,),
     )
     done = sum(task["status"] == "done" for task in tasks)
-    troubled = [task for task in tasks if task["message"] and task["status"] != "done" and task["tries"]]
-    given_up = [task for task in troubled if task["status"] == "error" or task["tries"] >= TRIES]
+    failing = [task for task in tasks if task["message"] and task["status"] != "done" and task["tries"]]
+    failed = [task for task in failing if task["status"] == "error" or task["tries"] >= TRIES]
     message = f"[CITUS_MOVE_PROGRESS] {done} of {len(tasks)} shard moves done"
-    if troubled:
-        message += f"; failed {troubled[0]['tries']} times: {reason(troubled[0]['message'])}"
+    if failing:
+        message += f"; failed {failing[0]['tries']} times: {reason(failing[0]['message'])}"
     else:
-        message += "".join(f"; {text}" for text in _under_way(connection, hosts))
+        message += "".join(f"; {text}" for text in _describe_running_moves(connection, hosts))
     return {
         "job": job,
         "state": state,
         "done": done,
         "total": len(tasks),
         "message": message,
-        "failed": reason(given_up[0]["message"]) if given_up else "",
+        "failed": reason(failed[0]["message"]) if failed else "",
     }
 
 
-def _under_way(connection, hosts):
-    """Yield what is being copied at this moment, as sentences; tables whose shards lie together move together."""
+def _describe_running_moves(connection, hosts):
+    """Yield a description of each running copy. Colocated tables are listed together."""
     for row in citus_sql.rows(
         connection,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
@@ -72,46 +71,48 @@ def _under_way(connection, hosts):
 
 
 def reason(message):
-    """Return what a task says of its failure, in one line, without what led to it."""
+    """Return a task's error message on one line, without CONTEXT and STATEMENT."""
     text = " ".join(re.split(r"\n?(?:CONTEXT|STATEMENT):", message)[0].split())
     return re.sub(r"^(?:(?:ERROR|FATAL): *)+", "", text).rstrip(".")
 
 
 def wait(connection, job, until, pause, hosts):
-    """Wait for a job until it ends (None), or until the moment `pause` (how far it is).
+    """Wait for a job. Return None once it has finished, or its progress at the monotonic time `pause`.
 
-    Raises Failed where it ends without success, where a move fails again and again, and at the moment `until`.
+    Raises Failed if the job is cancelled, a move fails repeatedly, or the monotonic time `until` is reached.
     """
     while True:
         now = progress(connection, job, hosts)
         if now["state"] == "finished":
             return None
         if now["failed"]:
-            raise Failed(f"[CITUS_MOVE_FAILED] a shard move fails: {now['failed']}")
+            raise Failed(f"[CITUS_MOVE_FAILED] a shard move failed: {now['failed']}")
         if now["state"] in ENDED:
-            raise Failed(f"[CITUS_MOVE_CANCELLED] somebody ended the shard moves (job {job} is {now['state']})")
+            raise Failed(
+                f"[CITUS_MOVE_CANCELLED] the shard moves were stopped outside this run (job {job} is {now['state']})"
+            )
         if time.monotonic() >= until:
-            raise Failed(f"[CITUS_MOVE_TIMEOUT] the time is over: {text_of(now['message'])}")
+            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {text_of(now['message'])}")
         if time.monotonic() >= pause:
             return now
         time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
 
 
 def stop(connection, seconds=60):
-    """End the moves that are under way. What has moved stays where it is; a move that is half done is undone."""
-    under_way = citus_cluster.job(connection)
-    if not under_way:
+    """Cancel the running job. Completed moves remain, and a partial move is rolled back."""
+    active_job = citus_cluster.job(connection)
+    if not active_job:
         return
-    citus_sql.run(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (under_way["id"],))
+    citus_sql.run(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
     until = time.monotonic() + seconds
-    while progress(connection, under_way["id"], {})["state"] not in ENDED:
+    while progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
-            raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {under_way['id']} does not end within {seconds} s")
+            raise Failed(f"[CITUS_MOVE_CANCEL_TIMEOUT] job {active_job['id']} did not stop within {seconds} s")
         time.sleep(0.2)
 
 
 def set_shards(connection, endpoint, takes):
-    """Set whether a node takes shards; nothing moves by this."""
+    """Set a node's shouldhaveshards property. This does not move any shards."""
     citus_sql.run(
         connection,
         "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)",

@@ -1,32 +1,33 @@
-"""What a run has to do on a node of Citus, by what the inventory says and what the node has. Pure."""
+"""Decide from its observed state whether a Citus node needs changes. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 
 
 def wrongly_held(installed, names, hold):
-    """Return those of the packages that are on hold and should not be, or the other way round."""
+    """Return the packages in `names` whose APT hold state differs from `hold`."""
     return [name for name, each in installed.items() if name in names and each["hold"] != hold]
 
 
 def apt_differs(installed, apt):
-    """Whether a package is missing or wrongly held; `apt` is {packages, held, hold}."""
+    """Whether a package is missing or has the wrong hold state. `apt` is {packages, held, hold}."""
     missing = any(name not in installed for name in apt["packages"])
     return missing or bool(wrongly_held(installed, apt["held"], apt["hold"]))
 
 
 def database_differs(database, role, observers):
-    """Whether the database, its role, its extension or a role that only reads statistics has to be made."""
+    """Whether the database, its owner, its extension or a monitoring role needs to be created or changed."""
     if any(name not in database.get("observers", []) for name in observers):
         return True
     owner, found = database["owner"], database["role"]
-    whole = database["exists"] and owner == role and found and found["whole"]
-    return not (whole and database["extensions"].get("citus", {}).get("has"))
+    is_configured = database["exists"] and owner == role and found and found["whole"]
+    return not (is_configured and database["extensions"].get("citus", {}).get("has"))
 
 
 def is_due(observed, args):
-    """Whether a run has something to do on the node, or as its coordinator on the others.
+    """Whether the node needs changes. For the coordinator, this includes cluster-wide changes.
 
-    `args` is {state, start_file, apt, role, observers, backup}; `backup` is their unit where none is declared.
+    `args` is {state, start_file, apt, role, observers, backup}. `backup` is the prefix of the backup units to remove if
+    backups are disabled, otherwise ''.
     """
     node = observed["node"]
     if args["state"] == "absent":
@@ -41,7 +42,7 @@ def is_due(observed, args):
     return (
         differs
         or any(observed.get(part, {}).get("differs", False) for part in ("cluster", "tables", "node_backup"))
-        or bool(_problems(observed))
+        or bool(_list_health_problems(observed))
         or (bool(args["backup"]) and has_backup_units(node, args["backup"]))
     )
 
@@ -60,10 +61,10 @@ def has_lasting_problem(observed):
         for node in nodes
     ):
         repairable |= {"CITUS_NODE_UNREACHABLE", "CITUS_NODE_READ_ONLY"}
-    return any(code_of(text) not in repairable for result in observed for text in _problems(result))
+    return any(code_of(text) not in repairable for result in observed for text in _list_health_problems(result))
 
 
-def _problems(observed):
+def _list_health_problems(observed):
     return [text for part in ("cluster", "citus_health") for text in observed.get(part, {}).get("health", [])]
 
 

@@ -1,6 +1,6 @@
-"""What is wrong with the inventory of a Citus cluster: each node for itself, and all of them together. Pure.
+"""Validate the inventory of a Citus cluster, for each node and across nodes. Pure.
 
-Each error is a sentence: which variable, where it was written, what is wrong, what to write.
+Each error names the variable, its location, the problem and the remedy.
 """
 
 import itertools
@@ -18,26 +18,26 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import validat
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normal
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import integer, label_of
 
-# Settings that the toolkit computes, with what to write instead.
+# {setting that Cistern manages: remedy}
 COMPUTED = {
-    "port": "write citus_port",
-    "listen_addresses": "write citus_bind",
-    "data_directory": "write citus_data_dir",
-    "hba_file": "leave it out, and write citus_hba",
-    "ident_file": "leave it out",
-    "ssl": "leave it out, nodes and application use TLS",
-    "ssl_ca_file": "write citus_ca_dir",
-    "ssl_cert_file": "leave it out, the CA of the nodes gives certificates",
-    "ssl_key_file": "leave it out, the CA of the nodes gives certificates",
-    "password_encryption": "leave it out, passwords are SCRAM",
-    "wal_level": "leave it out, shards move by logical replication",
-    "output_plugin_libraries": "leave it out, it follows from the version of the server",
-    "citus.node_conninfo": "leave it out, nodes know each other by certificates",
-    "citus.local_hostname": "write citus_address",
+    "port": "set citus_port instead",
+    "listen_addresses": "set citus_bind instead",
+    "data_directory": "set citus_data_dir instead",
+    "hba_file": "remove it, and add rules to citus_hba",
+    "ident_file": "remove it",
+    "ssl": "remove it, because TLS is always enabled",
+    "ssl_ca_file": "set citus_ca_dir instead",
+    "ssl_cert_file": "remove it, because the cluster's CA issues the certificates",
+    "ssl_key_file": "remove it, because the cluster's CA issues the certificates",
+    "password_encryption": "remove it, because passwords always use SCRAM",
+    "wal_level": "remove it, because shard moves need logical replication",
+    "output_plugin_libraries": "remove it, because it depends on the server version",
+    "citus.node_conninfo": "remove it, because nodes authenticate with certificates",
+    "citus.local_hostname": "set citus_address instead",
 }
-# Settings of an archive, which are computed where backups are declared.
+# WAL archiving settings, which Cistern manages if citus_backup is set.
 OF_BACKUPS = ("archive_mode", "archive_command", "archive_library")
-# What all nodes of a cluster have in common.
+# Variables that must have the same value on all nodes.
 SHARED = (
     "postgresql_version",
     "citus_version",
@@ -54,7 +54,10 @@ SHARED = (
 
 
 def check(nodes, options, known):
-    """Return (errors, warnings), each a list of sentences; the same sentence of several hosts stands once."""
+    """Return (errors, warnings) as lists of messages. A message that applies to several hosts appears once.
+
+    `options` is the role's argument spec, and `known` is {Citus setting: {since, until}}.
+    """
     errors: dict = {}
     warnings: dict = {}
     for node in nodes:
@@ -62,17 +65,21 @@ def check(nodes, options, known):
             *variables.problems(node, options, home="group_vars/citus"),
             *variables.password(node, "citus_password"),
             *citus_variables.problems(node, options),
-            *_settings(node, options, known),
+            *_validate_settings(node, options, known),
             *citus_backup.problems(node, node.data_dir(options)),
-            *_tables(node),
-            *_issued(node),
+            *_validate_tables(node),
+            *_validate_certificate(node),
         ]:
             errors.setdefault(text, []).append(node.name)
-    for text, names in [*_topology(nodes, options), *_shared(nodes, options), *_duplicates(nodes, options)]:
+    for text, names in [
+        *_validate_topology(nodes, options),
+        *_validate_shared_variables(nodes, options),
+        *_find_duplicates(nodes, options),
+    ]:
         errors.setdefault(text, []).extend(names)
-    for text, names in _risks(nodes):
+    for text, names in _find_warnings(nodes):
         warnings.setdefault(text, []).extend(names)
-    return _with_hosts(errors, len(nodes)), _with_hosts(warnings, len(nodes))
+    return _append_host_names(errors, len(nodes)), _append_host_names(warnings, len(nodes))
 
 
 def check_batch(hosts, variables):
@@ -87,99 +94,99 @@ def check_batch(hosts, variables):
     ]
 
 
-def _with_hosts(found, everyone):
+def _append_host_names(found, node_count):
     return [
-        text if len(set(names)) == everyone > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
+        text if len(set(names)) == node_count > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
     ]
 
 
-def _tables(node):
+def _validate_tables(node):
     tables = node.values.get("citus_tables")
     for text in citus_tables.problems(tables) if isinstance(tables, dict) else ():
         yield with_context(label_of(node, "citus_tables"), text)
 
 
-def _issued(node):
-    """Yield what is wrong with the CA, or with the certificate that somebody else has issued and other nodes see."""
-    wrong = list(issued.problems(node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True))
-    yield from wrong
+def _validate_certificate(node):
+    """Yield the errors in the CA or in the node's externally issued certificate."""
+    errors = list(issued.problems(node.authority, node.name, str(node.address()), "citus", node.values, is_shown=True))
+    yield from errors
     text = issued.certificate(node.authority, node.name)
-    name = issued.common_name(text) if text and not wrong else None
+    name = issued.common_name(text) if text and not errors else None
     if name == "":
         yield (
-            f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; "
-            "have one issued that has"
+            f"[CITUS_CERT_NO_COMMON_NAME] citus_ca_dir: the certificate of {node.name} has no common name; have it "
+            "reissued with one"
         )
-    elif name and name not in _names(node):
+    elif name and name not in _list_certificate_names(node):
         yield (
-            f"[CITUS_CERT_NAME_NOT_LISTED] citus_certificate_names: lacks {name}, "
-            f"the common name in the certificate of {node.name}; add it"
+            f"[CITUS_CERT_NAME_NOT_LISTED] citus_certificate_names: lacks {name}, the common name in the certificate "
+            f"of {node.name}; add it"
         )
 
 
-def _names(node):
+def _list_certificate_names(node):
     return [node.name, str(node.address()), *(node.values.get("citus_certificate_names") or [])]
 
 
 def issued_names(nodes):
-    """Return the common names that certificates of nodes may have which are not of the role's own CA, now or before."""
+    """Return the common names to accept if any current or previous certificate is from an external CA, else []."""
     folders = {node.authority for node in nodes}
     others = [issued.certificate(node.authority, node.name) for node in nodes] + [
         *map(certificates.trusted_authorities, folders)
     ]
-    return sorted({name for node in nodes for name in _names(node)}) if any(others) else []
+    return sorted({name for node in nodes for name in _list_certificate_names(node)}) if any(others) else []
 
 
-def _settings(node, options, known):
+def _validate_settings(node, options, known):
     version = node.get("citus_version", options)
     for layer in LAYERS:
         values = node.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
-            problem = _setting(key, value, known, version)
+            problem = _validate_setting(key, value, known, version)
             if key in OF_BACKUPS and node.values.get(citus_backup.NAME):
                 problem = (
-                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] is computed where {citus_backup.NAME} is declared; "
-                    "take one of them out"
+                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] is managed by Cistern when {citus_backup.NAME} is set; remove "
+                    "one of the two"
                 )
             if problem:
                 yield with_context(label_of(node, (layer, key), f"{key} in {layer}"), problem)
 
 
-def _setting(key, value, known, version):
-    """Return what is wrong with one setting; whether PostgreSQL takes its value is asked of the server itself."""
+def _validate_setting(key, value, known, version):
+    """Return the error for one setting, or None. PostgreSQL itself validates the value later."""
     if key in COMPUTED:
-        return f"[CITUS_SETTING_MANAGED] is computed; {COMPUTED[key]}"
+        return f"[CITUS_SETTING_MANAGED] is managed by Cistern; {COMPUTED[key]}"
     if not re.fullmatch(r"[a-z_][a-z_0-9]*(\.[a-z_][a-z_0-9]*)?", str(key)):
-        small = str(key).lower()
+        lowercase = str(key).lower()
         return (
-            "[CITUS_SETTING_NAME_INVALID] is not the name of a "
-            f"setting{f'; write {small}' if small != str(key) else ''}"
+            "[CITUS_SETTING_NAME_INVALID] is not a valid setting "
+            f"name{f'; use {lowercase}' if lowercase != str(key) else ''}"
         )
     if key.startswith(("citus.", "columnar.")) and key not in known:
-        return f"[CITUS_SETTING_UNKNOWN] is not a setting of Citus{did_you_mean(key, known)}"
+        return f"[CITUS_SETTING_UNKNOWN] is not a Citus setting{did_you_mean(key, known)}"
     rule = known.get(key, {})
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
-        if "since" in rule and _parts(version) < _parts(rule["since"]):
-            return f"[CITUS_SETTING_TOO_NEW] needs Citus {rule['since']}, and citus_version is {version}"
-        if "until" in rule and _parts(version) >= _parts(rule["until"]):
-            return f"[CITUS_SETTING_REMOVED] is gone since Citus {rule['until']}, and citus_version is {version}"
-    if key == "ssl_ciphers" and isinstance(value, str) and not _are_ciphers(value):
+        if "since" in rule and _parse_series(version) < _parse_series(rule["since"]):
+            return f"[CITUS_SETTING_TOO_NEW] requires Citus {rule['since']}, but citus_version is {version}"
+        if "until" in rule and _parse_series(version) >= _parse_series(rule["until"]):
+            return f"[CITUS_SETTING_REMOVED] was removed in Citus {rule['until']}, and citus_version is {version}"
+    if key == "ssl_ciphers" and isinstance(value, str) and not _has_usable_cipher(value):
         return (
-            "[TLS_CIPHERS_UNUSABLE] has no cipher, and the server would not start with it; `openssl ciphers` lists them"
+            "[TLS_CIPHERS_UNUSABLE] matches no cipher, so the server would not start; list them with `openssl ciphers`"
         )
     if key == "shared_preload_libraries":
         libraries = value if isinstance(value, list) else [part.strip() for part in str(value).split(",")]
         if not libraries or libraries[0] != "citus":
-            return "[CITUS_PRELOAD_NOT_FIRST] must begin with citus, which is loaded first; write [citus, ...]"
+            return "[CITUS_PRELOAD_NOT_FIRST] must start with citus, which has to be loaded first; use [citus, ...]"
     parts = value if isinstance(value, list) else [value]
     if value is not None and not all(isinstance(part, (str, int, float)) and "\n" not in str(part) for part in parts):
         return "[CITUS_SETTING_VALUE_INVALID] must be a plain value or a list of them, on one line"
     return None
 
 
-def _are_ciphers(text):
-    """Whether a server finds one in a list of openssl's; `postgres -C` does not look."""
+def _has_usable_cipher(text):
+    """Whether an OpenSSL cipher list matches any cipher. `postgres -C` does not check this."""
     import ssl
 
     try:
@@ -189,11 +196,11 @@ def _are_ciphers(text):
     return True
 
 
-def _parts(version):
+def _parse_series(version):
     return [int(part) for part in version.split(".")[:2]]
 
 
-def _topology(nodes, options):
+def _validate_topology(nodes, options):
     coordinators = [node.name for node in nodes if node.coordinates]
     if not coordinators:
         yield (
@@ -203,80 +210,83 @@ def _topology(nodes, options):
         )
     if len(coordinators) > 1:
         yield (
-            f"[CITUS_MULTIPLE_COORDINATORS] citus_coordinator: the group has {len(coordinators)} hosts; "
-            "a cluster has one coordinator",
+            f"[CITUS_MULTIPLE_COORDINATORS] citus_coordinator: the group has {len(coordinators)} hosts, but must have "
+            "exactly one",
             coordinators,
         )
     for node in nodes:
         if node.coordinates and node.get("citus_node_state", options) == "absent":
-            problem = "the coordinator cannot be absent; playbooks/citus_remove.yml takes a whole cluster away"
+            problem = "the coordinator cannot be absent; to remove the whole cluster, run playbooks/citus_remove.yml"
             yield f"[CITUS_COORDINATOR_NOT_REMOVABLE] {label_of(node, 'citus_node_state')}: {problem}", [node.name]
         if len(nodes) > 1 and is_loopback(connectable(node.address())):
-            problem = f"{node.address()} reaches no other machine; write the address of the host"
+            problem = f"other nodes cannot reach {node.address()}; set the host's network address"
             yield f"[CITUS_ADDRESS_IS_LOOPBACK] {label_of(node, 'citus_address')}: {problem}", [node.name]
 
 
-def _shared(nodes, options):
+def _validate_shared_variables(nodes, options):
     for name in SHARED:
         values: dict = {}
         for node in nodes:
             # The default CA directory depends on the inventory source of the host.
             value = (name == "citus_ca_dir" and node.authority) or node.get(name, options)
-            # one that is missing is told where it is missing
+            # Missing values are reported separately.
             if value is not None and name not in node.broken:
                 values.setdefault(str(value), []).append(node.name)
         if len(values) > 1:
             others = [host for hosts in list(values.values())[1:] for host in hosts]
             yield (
-                f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the nodes of the cluster; write it once, "
-                "into group_vars/citus",
+                f"[VAR_DIFFERS_BETWEEN_HOSTS] {name}: differs between the nodes of the cluster; set it once in "
+                "group_vars/citus",
                 others,
             )
 
 
-def _duplicates(nodes, options):
+def _find_duplicates(nodes, options):
     for one, other in itertools.combinations(nodes, 2):
         names, port = [one.name, other.name], integer(one.get("citus_port", options), 0)
-        together = one.machine == other.machine
+        is_same_machine = one.machine == other.machine
         if port == integer(other.get("citus_port", options), 0):
             if name_key(one.address()) == name_key(other.address()):
                 yield (
-                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: {one.address()} {port} is taken twice; "
-                    "give one of them another",
+                    f"[CITUS_ENDPOINT_DUPLICATE] citus_port: two nodes use {one.address()} {port}; change the port of "
+                    "one",
                     names,
                 )
-            elif together:
-                # they share the folder of sockets, whatever addresses they listen on
+            elif is_same_machine:
+                # They share the socket directory, even if they listen on different addresses.
                 yield (
-                    f"[CITUS_PORT_DUPLICATE] citus_port: {port} is taken twice on one machine; "
-                    "give one of them another",
+                    f"[CITUS_PORT_DUPLICATE] citus_port: two nodes on one machine use port {port}; change the port of "
+                    "one",
                     names,
                 )
-        if together and one.get("citus_cluster", options) == other.get("citus_cluster", options):
+        if is_same_machine and one.get("citus_cluster", options) == other.get("citus_cluster", options):
             yield (
-                "[CITUS_CLUSTER_NAME_DUPLICATE] citus_cluster: names two clusters of one machine; "
-                "give one of them another name",
+                "[CITUS_CLUSTER_NAME_DUPLICATE] citus_cluster: two nodes on one machine have the same cluster name; "
+                "rename one",
                 names,
             )
-        elif together and normal(one.data_dir(options)) == normal(other.data_dir(options)):
-            problem = "two clusters of one machine have the same; give one of them another"
+        elif is_same_machine and normal(one.data_dir(options)) == normal(other.data_dir(options)):
+            problem = "two nodes on one machine use the same directory; change one of them"
             yield f"[CITUS_DATA_DIR_DUPLICATE] {label_of(other, 'citus_data_dir')}: {problem}", names
 
 
-def _risks(nodes):
+def _find_warnings(nodes):
     if len(nodes) > 1:
         for node in nodes:
             others = [each.name for each in nodes if each.machine == node.machine and each is not node]
             if others:
-                yield "[CITUS_NODES_SHARE_MACHINE] two nodes on one machine share its fate, and its memory", [node.name]
+                yield (
+                    "[CITUS_NODES_SHARE_MACHINE] nodes on the same machine share its memory and fail together",
+                    [node.name],
+                )
     if nodes and citus_backup.is_local(nodes[0].values.get(citus_backup.NAME)):
         path = nodes[0].values[citus_backup.NAME]["repository"].get("path")
         text = (
-            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is on the nodes themselves, "
-            "unless it is a mount from elsewhere: "
+            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is on the nodes themselves, unless it is a "
+            "network mount; "
         )
         if path:
-            yield text + "what takes a machine takes its backups along", []
+            yield text + "losing a machine would also lose its backups", []
     for folder in {node.authority for node in nodes}:
         unused = issued.unused(folder, [node.name for node in nodes], "citus")
         is_default, certificate = "citus_ca_dir" not in nodes[0].values, nodes[0].values.get("citus_ca_certificate")
@@ -284,7 +294,7 @@ def _risks(nodes):
         yield from ((text, []) for text in [*risks, *unused])
     if not any(node.values.get("citus_clients") for node in nodes):
         yield (
-            "[CITUS_CLIENTS_EMPTY] citus_clients: is empty, so no application reaches the database; "
-            "write the networks it connects from",
+            "[CITUS_CLIENTS_EMPTY] citus_clients: is empty, so no application can connect over the network; add the "
+            "networks of your clients",
             [],
         )

@@ -1,4 +1,4 @@
-"""One inventory host of the group `citus`: what the inventory says of it, and where."""
+"""The inventory variables of one Citus node, and where each is defined."""
 
 import re
 import typing
@@ -11,7 +11,7 @@ PREFIXES = ("citus_", "postgresql_")
 
 
 def read(inventory, name):
-    """Return the Node of an inventory host; `check` is the common.check.InventoryCheck that needs it."""
+    """Return the Node for the inventory host `name`."""
     coordinates = name in inventory.groups["citus_coordinator"]
     own = inventory.read(name, "citus", PREFIXES, LAYERS)
     default = default_ca_dir(inventory[name].get("inventory_dir") or inventory[name]["playbook_dir"], "citus")
@@ -20,7 +20,7 @@ def read(inventory, name):
 
 
 class Node(typing.NamedTuple):
-    """One inventory host; `broken` cannot be evaluated, `authority` is the folder of its CA on the controller."""
+    """An inventory host. `broken` has the variables that failed to evaluate; `authority` is the CA directory."""
 
     name: str
     coordinates: bool
@@ -35,11 +35,11 @@ class Node(typing.NamedTuple):
         return options[variable].get("default") if value is None else value
 
     def address(self):
-        """Return where the other nodes and the application reach it."""
+        """Return the address at which other nodes and the application reach this node."""
         return self.values.get("citus_address") or self.machine[0]
 
     def data_dir(self, options):
-        """Return the folder of its data: as it is said, else the role's default."""
+        """Return citus_data_dir, or the role's default."""
         version, cluster = (self.get(name, options) for name in ("postgresql_version", "citus_cluster"))
         return str(self.values.get("citus_data_dir") or f"/var/lib/postgresql/{version}/{cluster}")
 
@@ -53,24 +53,24 @@ class Node(typing.NamedTuple):
         }
 
     def package(self, options):
-        """Return the package of Citus, of the series and for the PostgreSQL that are wanted."""
+        """Return the name of the Citus package for the requested Citus series and PostgreSQL version."""
         names = ("citus_package", "postgresql_version", "citus_version")
         return format_package(*(self.get(name, options) for name in names))
 
     def other_version(self, installed, options):
-        """Return what is `installed` of Citus and is not the wanted version; '' where nothing is.
+        """Return "package version" if the installed Citus differs from the requested version, otherwise ''.
 
-        13.2.1.citus-1 is 13.2.1.
+        The package version 13.2.1.citus-1 matches 13.2.1.
         """
         package, version, postgresql = (
             self.package(options),
             self.get("citus_version", options),
             self.get("postgresql_version", options),
         )
-        for name, has in installed.items():
+        for name, current in installed.items():
             if name != package and re.fullmatch(rf"postgresql-{postgresql}-citus(-\d[\d.]*)?", name):
-                return f"{name} {has['version']}"
-        has = installed.get(package)
-        if has and not re.match(rf"{re.escape(version)}(\D|$)", has["version"]):
-            return f"{package} {has['version']}"
+                return f"{name} {current['version']}"
+        current = installed.get(package)
+        if current and not re.match(rf"{re.escape(version)}(\D|$)", current["version"]):
+            return f"{package} {current['version']}"
         return ""

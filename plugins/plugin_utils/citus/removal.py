@@ -1,8 +1,8 @@
-"""What the verb of a removal takes away: a worker by its host, or the whole cluster by its database. Pure."""
+"""Resolve the target of a removal: a worker's host name, or the database name for the whole cluster. Pure."""
 
 
 def leaving(nodes, options, target):
-    """Return the hosts that leave."""
+    """Return the names of the hosts to remove."""
     if not nodes or not target:
         return []
     if target == nodes[0].get("citus_database", options):
@@ -11,19 +11,20 @@ def leaving(nodes, options, target):
 
 
 def problems(nodes, options, target):
-    """Yield what is wrong with the target."""
+    """Yield an error if the target is missing or invalid."""
     if not nodes or leaving(nodes, options, target):
         return
     database = nodes[0].get("citus_database", options)
     choice = (
-        f"write one of {', '.join(node.name for node in nodes if not node.coordinates)}, or {database} for all of it"
+        f"specify one of {', '.join(node.name for node in nodes if not node.coordinates)}, or {database} for the "
+        "whole cluster"
     )
     if not target:
         yield f"[VAR_MISSING] citus_remove: is missing; {choice}"
     elif target in [node.name for node in nodes]:
         yield (
-            f"[CITUS_COORDINATOR_NOT_REMOVABLE] citus_remove: {target} is the coordinator, which does not leave alone; "
-            f"{choice}"
+            f"[CITUS_COORDINATOR_NOT_REMOVABLE] citus_remove: {target} is the coordinator, which can be removed only "
+            f"with the whole cluster; {choice}"
         )
     else:
-        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] citus_remove: {target} is no node of the cluster; {choice}"
+        yield f"[CITUS_REMOVE_TARGET_UNKNOWN] citus_remove: {target} is not a node of the cluster; {choice}"

@@ -1,8 +1,8 @@
-"""To which moment a cluster is restored, and by which backup of which node. Pure.
+"""Select the restore point for a cluster and the base backup for each node. Pure.
 
-points    [{name, at, of, nodes: {group: [stanza, timeline, LSN, history]}}], the newest first; `of` is the coordinator
+points    [{name, at, of, nodes: {group: [stanza, timeline, LSN, history]}}], newest first; `of` is the coordinator
 backups   {stanza: [{label, at, timeline, lsn, bytes}]}
-nodes     [{host, address, port, coordinates, stanza}], as the inventory has them
+nodes     [{host, address, port, coordinates, stanza}], from the inventory
 """
 
 from ansible.module_utils.common.validation import check_type_list
@@ -22,38 +22,40 @@ LATEST = "latest"
 
 
 def plan(to, found, nodes, journals, source="", database="", confirm=None):
-    """Return {errors, point, nodes: {host: Plan}}; `journals` are {host: how far a restore is there}."""
-    to = str(to)  # YAML makes a date of a time
-    begun = {each["point"] for each in journals.values() if not is_open(each)}
-    if begun and to not in (LATEST, *begun) and not _means(to, begun, found["points"]):
-        return _refused(
-            f"[RESTORE_IN_PROGRESS] citus_restore_to: a restore to {min(begun)} has begun, "
-            "and no client is let in; write"
-            f" {min(begun)}, and it goes on"
+    """Return {errors, point, nodes: {host: Plan}} for the target `to`.
+
+    `found` is {points, backups, disks, away}, and `journals` is {host: Journal}.
+    """
+    to = str(to)  # YAML parses a timestamp into a datetime.
+    unfinished = {each["point"] for each in journals.values() if not is_open(each)}
+    if unfinished and to not in (LATEST, *unfinished) and not _is_unfinished_point(to, unfinished, found["points"]):
+        return _make_refusal(
+            f"[RESTORE_IN_PROGRESS] citus_restore_to: an unfinished restore to {min(unfinished)} is blocking clients; "
+            f"specify {min(unfinished)} to resume it"
         )
-    if begun:
-        to = min(begun)
+    if unfinished:
+        to = min(unfinished)
     ended = any(each.get("state") == "done" and each["point"] == to for each in journals.values())
-    so_far = {"goes_on": bool(begun), "let_in": bool(begun) and ended}
-    if to == FORMER or (begun and all(_has(journals.get(node["host"], {}), to) for node in nodes)):
-        # what is on the nodes needs no repository, which may be away
-        return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **so_far} for node in nodes}}
+    progress = {"goes_on": bool(unfinished), "let_in": bool(unfinished) and ended}
+    if to == FORMER or (unfinished and all(_has_fetched(journals.get(node["host"], {}), to) for node in nodes)):
+        # The nodes already have the data, so this works even if the repository is unreachable.
+        return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
     if found.get("away"):
-        return _refused(with_context("citus_restore_to", found["away"]))
+        return _make_refusal(with_context("citus_restore_to", found["away"]))
     try:
-        points = _of(found["points"], nodes, source)
+        points = _select_cluster_points(found["points"], nodes, source)
         if to == LATEST:
             points = reached({**found, "points": points}) or points
         point = chosen(to, points)
     except BackupFailed as error:
-        return _refused(with_context("citus_restore_to", error))
+        return _make_refusal(with_context("citus_restore_to", error))
     groups = placed(point, nodes)
     if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
         stanzas = ", ".join(each[0] for each in point["nodes"].values())
-        return _refused(
-            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: {point['name']} is of {len(point['nodes'])} "
-            f"nodes ({stanzas}), and the inventory has"
-            f" {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a cluster comes back with as many as it had"
+        return _make_refusal(
+            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: {point['name']} has {len(point['nodes'])} nodes "
+            f"({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
+            "restore needs the same number of nodes"
         )
     addresses = {group: [node["address"], node["port"]] for group, node in groups.items()}
     plans, errors = {}, []
@@ -62,8 +64,8 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
         backup = backup_for(point["nodes"][group], found["backups"].get(stanza, []), point["at"])
         if not backup:
             errors.append(
-                f"[RESTORE_BASE_BACKUP_MISSING] citus_restore_to: the repository has no backup of {stanza} "
-                f"that leads to {point['name']}"
+                f"[RESTORE_BASE_BACKUP_MISSING] citus_restore_to: the repository has no backup of {stanza} that can "
+                f"be recovered to {point['name']}"
             )
             continue
         plans[node["host"]] = {
@@ -74,7 +76,7 @@ def plan(to, found, nodes, journals, source="", database="", confirm=None):
             "group": int(group),
             "addresses": addresses,
             "stanza": stanza,
-            **so_far,
+            **progress,
         }
     want = {"database": database, "confirm": list(map(str, check_type_list(confirm or [])))}
     errors += _find_refusals(plans, want, found, journals, point["of"])
@@ -96,40 +98,40 @@ def _find_shrunk(found, cluster):
     return find_shrunk_points([each for each in found["points"] if each["of"] == cluster])[0]
 
 
-def _means(to, begun, points):
-    """Whether a time means the restore point that a restore has begun with."""
+def _is_unfinished_point(to, begun, points):
+    """Whether a timestamp selects the restore point of an unfinished restore."""
     try:
         return moment(to) is not None and chosen(to, points)["name"] in begun
     except BackupFailed:
         return False
 
 
-def _has(journal, point):
-    """Whether a node has all of a restore point already."""
+def _has_fetched(journal, point):
+    """Whether a node has completely fetched a restore point."""
     return journal.get("point") == point and journal["state"] != "fetching"
 
 
-def _of(points, nodes, source):
-    """Return the points of the cluster that is meant: the one that is named, else this one, else the only one."""
+def _select_cluster_points(points, nodes, source):
+    """Return the restore points of the cluster named by `source`, or else of this cluster, or else of the only one."""
     known = sorted({each["of"] for each in points})
     own = [node["stanza"] for node in nodes if node["coordinates"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
         raise BackupFailed(
-            "[RESTORE_SOURCE_AMBIGUOUS] the repository has several clusters; write citus_restore_source: "
+            "[RESTORE_SOURCE_AMBIGUOUS] the repository contains several clusters; set citus_restore_source: "
             f"{' or '.join(known)}"
         )
     wanted = source or (own or known or [""])[0]
     return [each for each in points if each["of"] == wanted]
 
 
-def _refused(text):
+def _make_refusal(text):
     return {"errors": [text], "point": "", "nodes": {}}
 
 
 def placed(point, nodes):
-    """Return {group: node}: each to the host that it was backed up on, the others in their order.
+    """Return {group: node}. Each group goes to its original host if possible, and the rest are assigned in order.
 
-    The coordinator is always the coordinator: a cluster that comes back on other hosts has other names.
+    Group 0 always goes to the coordinator, even if the hosts have new names.
     """
     workers = [node for node in nodes if not node["coordinates"]]
     by_stanza = {node["stanza"]: node for node in workers}
@@ -139,12 +141,12 @@ def placed(point, nodes):
         stanza = point["nodes"][group][0]
         if group != "0" and stanza in by_stanza:
             found[group] = by_stanza[stanza]
-    left = [node for node in workers if node not in found.values()]
-    return {**found, **dict(zip([group for group in groups if group not in found], left))}
+    unassigned = [node for node in workers if node not in found.values()]
+    return {**found, **dict(zip([group for group in groups if group not in found], unassigned))}
 
 
 def chosen(to, points):
-    """Return the restore point that is meant: latest, a name, or the last one up to a time."""
+    """Select a restore point: `latest`, a name, or the last one up to a timestamp. Raises BackupFailed."""
     if not points:
         raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
     if to == LATEST:
@@ -155,20 +157,20 @@ def chosen(to, points):
     until = moment(to)
     if until is None:
         raise BackupFailed(
-            "[RESTORE_POINT_NOT_FOUND] there is no restore point "
-            f"{to}{did_you_mean(to, [each['name'] for each in points])}"
+            f"[RESTORE_POINT_NOT_FOUND] restore point {to} does not "
+            f"exist{did_you_mean(to, [each['name'] for each in points])}"
         )
     before = [each for each in points if each["at"] <= until]
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no restore point is as old as {to}; "
-            f"the oldest one is {points[-1]['name']} of {clock(points[-1]['at'])}"
+            f"[RESTORE_TIME_TOO_EARLY] no restore point is as old as {to}; the oldest is {points[-1]['name']} from "
+            f"{clock(points[-1]['at'])}"
         )
     return before[0]
 
 
 def reached(found):
-    """Return the restore points that a backup of every node leads to, the newest first."""
+    """Return the restore points for which every node has a base backup, newest first."""
     return [
         each
         for each in found["points"]
@@ -177,12 +179,12 @@ def reached(found):
 
 
 def lines(found):
-    """Return the restore points as lines for an operator, the newest first."""
+    """Return one line for each usable restore point, newest first."""
     if found.get("away"):
         return [found["away"]]
     shrunk = {cluster: _find_shrunk(found, cluster) for cluster in {each["of"] for each in found["points"]}}
     return [_format_point(each, shrunk[each["of"]].get(each["name"])) for each in reached(found)] or [
-        "[RESTORE_NO_USABLE_POINTS] there is no restore point that a backup of every node leads to"
+        "[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"
     ]
 
 

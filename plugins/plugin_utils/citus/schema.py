@@ -1,11 +1,11 @@
-"""What the citus role knows of its variables and settings, as the controller's plugins need it."""
+"""The citus role's variables, the Citus setting names and the supported PostgreSQL versions."""
 
 import functools
 import pathlib
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
-# PostgreSQL that a Citus takes (its configure.ac): by series, or else by major version.
+# PostgreSQL versions that each Citus series or major version supports (from its configure.ac).
 TAKES = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
 
 
@@ -19,12 +19,12 @@ DATA = pathlib.Path(__file__).parent / "data/settings.yml"
 
 @functools.cache
 def settings():
-    """Return {name: {since, until}} of the settings of Citus."""
+    """Return {name: {since, until}} for all Citus settings."""
     return role_files.load(DATA)["__citus_settings"]
 
 
 def series(version):
-    """Return the series of a version, 13.2 of 13.2.1."""
+    """Return the series of a version, such as 13.2 for 13.2.1."""
     return ".".join(version.split(".")[:2])
 
 
@@ -34,10 +34,10 @@ def format_package(pattern, postgresql, version):
 
 
 def takes(version):
-    """Return the major versions of PostgreSQL that a Citus takes, None where that is not known."""
+    """Return the PostgreSQL major versions that a Citus version supports, or None if unknown."""
     found = TAKES.get(series(version)) or TAKES.get(version.split(".")[0])
     return [str(major) for major in found] if found else None
 
 
-# as in redis/schema.py: before the workers are forked
+# Fill the caches before Ansible forks its workers.
 options(), settings()

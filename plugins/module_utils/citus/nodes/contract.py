@@ -1,4 +1,4 @@
-"""What is wanted of the nodes of a cluster, what there is, and what is done about it."""
+"""Types for the desired state, observed state and steps of cluster membership."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class Want(typing.TypedDict):
     nodes: list[Worker]
     rebalance: bool
     shard_transfer_mode: str
-    # by endpoint
+    # By endpoint.
     free_bytes: dict[str, int]
     seconds: int
     poll: int
@@ -26,7 +26,7 @@ class Want(typing.TypedDict):
 
 
 class Have(Cluster):
-    # the moves that a rebalance would make now
+    # The number of moves that a rebalance would make.
     uneven: int
 
 
@@ -37,7 +37,7 @@ class _Do(typing.TypedDict):
 class Step(_Do, total=False):
     endpoint: str
     was: str | None
-    # nodes that are emptied
+    # Endpoints of the nodes to drain.
     off: list[str]
     bytes: int
     rebalance: bool

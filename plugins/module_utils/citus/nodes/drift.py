@@ -1,4 +1,4 @@
-"""Whether the nodes of a cluster are those of the inventory, and whether it is well. Reads only."""
+"""Compare a cluster's nodes with the inventory, and check their health. Read-only."""
 
 import contextlib
 import typing
@@ -24,7 +24,7 @@ def observe(connection, want: Want) -> Have:
 
 
 def drift(params):
-    """Return {differs, notes, health, refused}; what cannot be planned now is reported by phase `change`."""
+    """Return {differs, notes, health, refused}. Other errors count as drift, so that citus_node reports them."""
     want = typing.cast("Want", {**params, "check": True})
     try:
         with contextlib.closing(citus_sql.connect({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:

@@ -1,4 +1,4 @@
-"""How a cluster's nodes become those of the inventory, and when that is refused: pure, so each decision is a test."""
+"""Plan the steps that make a cluster's nodes match the inventory. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import COORDINATOR, endpoint_of, unmovable
 from ansible_collections.cistern.core.plugins.module_utils.citus.contract import NodeState
@@ -7,63 +7,65 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import pg_size
 
-# A shard is copied before its old copy is deleted, and indexes are built beside it.
+# Allow for indexes, and for a shard being copied before the original is deleted.
 MARGIN = 1.2
 FREE = "citus_node_free_bytes"
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Empty means that all is as the inventory says."""
-    _refuse_here(want, have)
+    """Return the steps in order, or [] if the cluster matches the inventory. Raises Refused."""
+    _validate_request(want, have)
     coordinator = endpoint_of(want["coordinator"])
     known = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    emptied = [endpoint_of(node) for node in _leaving(want, have) if have["shards"][endpoint_of(node)]["count"]]
-    absent = [endpoint_of(node) for node in _absent(want)]
-    dead = [endpoint for endpoint in absent if endpoint in known and _empty_and_silent(endpoint, have)]
+    drained = [
+        endpoint_of(node) for node in _list_nodes_to_drain(want, have) if have["shards"][endpoint_of(node)]["count"]
+    ]
+    absent = [endpoint_of(node) for node in _list_absent(want)]
+    dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, have)]
     replaced = [endpoint for endpoint in known if _is_replaceable(endpoint, have)]
     known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
-    # first, as the others cannot change while a node does not answer
+    # These come first, because Citus rejects other changes while a node is unreachable.
     steps: list[Step] = [{"do": "forget", "endpoint": endpoint} for endpoint in dead + replaced]
     registered = next((endpoint for endpoint, node in have["nodes"].items() if node["group"] == 0), None)
     if any(node["active"] and not node["synced"] for node in known.values()):
         steps.append({"do": "sync"})
     if registered != coordinator:
         steps.append({"do": "coordinator", "endpoint": coordinator, "was": registered})
-    for node in _present(want):
+    for node in _list_present(want):
         endpoint = endpoint_of(node)
         if endpoint not in known:
             steps.append({"do": "add", "endpoint": endpoint})
         elif not known[endpoint]["active"]:
             steps.append({"do": "activate", "endpoint": endpoint})
-        takes = known.get(endpoint, {"takes": True})["takes"]
-        if node["shards"] != takes and endpoint not in emptied:
-            steps.append({"do": "drain" if takes else "take_shards", "endpoint": endpoint})
-    steps += [{"do": "drain", "endpoint": endpoint} for endpoint in emptied if known[endpoint]["takes"]]
-    steps += _moves(want, have, steps, emptied)
+        allows_shards = known.get(endpoint, {"takes": True})["takes"]
+        if node["shards"] != allows_shards and endpoint not in drained:
+            steps.append({"do": "drain" if allows_shards else "take_shards", "endpoint": endpoint})
+    steps += [{"do": "drain", "endpoint": endpoint} for endpoint in drained if known[endpoint]["takes"]]
+    steps += _plan_moves(want, have, steps, drained)
     steps += [{"do": "remove", "endpoint": each} for each in absent if each in known and each not in dead]
     if steps and have["job"] and steps[0]["do"] != "wait":
         steps.insert(0, {"do": "wait"})
-    problems = _problems(want, have, steps, emptied)
+    problems = _find_blockers(want, have, steps, drained)
     if problems:
         raise Refused(*problems)
     return steps
 
 
-def _present(want: Want) -> list[Worker]:
+def _list_present(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "present"]
 
 
-def _absent(want: Want) -> list[Worker]:
+def _list_absent(want: Want) -> list[Worker]:
     return [node for node in want["nodes"] if node["state"] == "absent"]
 
 
-def _leaving(want: Want, have: Have) -> list[Worker]:
-    """Return the nodes that may keep no shard."""
+def _list_nodes_to_drain(want: Want, have: Have) -> list[Worker]:
+    """Return the registered nodes that must not keep any shards."""
     nodes = [node for node in want["nodes"] if node["state"] == "absent" or not node["shards"]]
     return [node for node in nodes if endpoint_of(node) in have["nodes"]]
 
 
-def _empty_and_silent(endpoint, have: Have):
+def _is_empty_and_unreachable(endpoint, have: Have):
     return not have["answers"][endpoint]["ok"] and not have["shards"][endpoint]["count"]
 
 
@@ -75,56 +77,56 @@ def _is_replaceable(endpoint, have: Have):
     return not have["shards"][endpoint]["count"] and not count_sole_copies(metadata[COORDINATOR], node["group"])
 
 
-def _refuse_here(want: Want, have: Have):
+def _validate_request(want: Want, have: Have):
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}), "
-            "and nodes are declared at the coordinator"
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); nodes must be managed on the "
+            "coordinator"
         )
     if have["port"] != want["coordinator"]["port"]:
         raise Refused(
-            f"[CITUS_COORDINATOR_PORT_MISMATCH] this server listens on port {have['port']} and the coordinator is to "
-            f"be reached at port {want['coordinator']['port']}: one of the two is wrong"
+            f"[CITUS_COORDINATOR_PORT_MISMATCH] this server listens on port {have['port']}, but the coordinator is "
+            f"configured with port {want['coordinator']['port']}; correct one of them"
         )
     endpoints = [endpoint_of(want["coordinator"]), *[endpoint_of(node) for node in want["nodes"]]]
     twice = sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1})
     if twice:
-        raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have one address: {', '.join(twice)}")
+        raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have the same address and port: {', '.join(twice)}")
 
 
-def _moves(want: Want, have: Have, steps: list[Step], emptied) -> list[Step]:
-    """Return the steps that move shards. Moves that are under way are waited for, and then planned anew."""
-    some = any(answer["count"] for answer in have["shards"].values())
-    shifted = any(step["do"] in ("add", "take_shards", "drain") for step in steps)
-    rebalance = want["rebalance"] and some and bool(shifted or have["uneven"] or have["job"])
-    if not emptied and not rebalance:
+def _plan_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:
+    """Return the steps that move shards. If a job is running, wait for it; the module then plans again."""
+    has_shards = any(answer["count"] for answer in have["shards"].values())
+    changes_membership = any(step["do"] in ("add", "take_shards", "drain") for step in steps)
+    rebalance = want["rebalance"] and has_shards and bool(changes_membership or have["uneven"] or have["job"])
+    if not drained and not rebalance:
         return []
-    if have["job"] and not shifted:
+    if have["job"] and not changes_membership:
         return [{"do": "wait"}]
     move: Step = {
         "do": "move",
-        "off": emptied,
-        "bytes": sum(have["shards"][endpoint]["bytes"] or 0 for endpoint in emptied),
+        "off": drained,
+        "bytes": sum(have["shards"][endpoint]["bytes"] or 0 for endpoint in drained),
         "rebalance": want["rebalance"],
     }
     return [move, {"do": "wait"}]
 
 
-def _problems(want: Want, have: Have, steps: list[Step], emptied) -> list[str]:
-    """Return what has to be put right before a step is taken."""
+def _find_blockers(want: Want, have: Have, steps: list[Step], drained) -> list[str]:
+    """Return the problems that prevent the steps from running."""
     if not steps:
         return []
     forgotten = [step["endpoint"] for step in steps if step["do"] == "forget"]
-    problems = [text for text, hard in _silent(want, have, emptied, forgotten) if hard]
+    problems = [text for text, is_fatal in _check_nodes(want, have, drained, forgotten) if is_fatal]
     if any(step["do"] == "move" for step in steps) and not problems:
         problems += unmovable(have, want["shard_transfer_mode"], names(want))
-    if emptied:
-        problems += _no_room(want, have, emptied)
+    if drained:
+        problems += _check_disk_space(want, have, drained)
     return problems
 
 
-def _silent(want: Want, have: Have, emptied, forgotten):
-    """Yield (what is wrong with a node, whether it stops the run); in a check run a new node may not be made yet."""
+def _check_nodes(want: Want, have: Have, drained, forgotten):
+    """Yield (message, is_fatal) for each unusable node. In check mode, a new node may not be installed yet."""
     hosts = names(want)
     for endpoint, answer in have["answers"].items():
         if endpoint in forgotten:
@@ -133,55 +135,54 @@ def _silent(want: Want, have: Have, emptied, forgotten):
         host = hosts.get(endpoint, endpoint)
         if not answer["ok"]:
             lost = (
-                f", and it holds {have['shards'][endpoint]['count']} shards that nobody else has"
-                if endpoint in emptied
+                f", and it holds the only copy of {have['shards'][endpoint]['count']} shards"
+                if endpoint in drained
                 else ""
             )
             yield (
-                f"[CITUS_NODE_UNREACHABLE] {host} does not answer ({answer['message']}){lost}",
+                f"[CITUS_NODE_UNREACHABLE] {host} is unreachable ({answer['message']}){lost}",
                 not (new and want["check"]),
             )
         elif answer["extension"] is None:
             yield (
-                f"[CITUS_EXTENSION_MISSING] {host} has no extension citus in this database: "
-                "CREATE EXTENSION citus there",
+                f"[CITUS_EXTENSION_MISSING] {host} lacks the citus extension in this database; run CREATE EXTENSION "
+                "citus there",
                 not (new and want["check"]),
             )
         elif new and answer["extension"] != have["extension"]:
             yield (
-                f"[CITUS_NODE_VERSION_MISMATCH] {host} has Citus {answer['extension']} and the coordinator "
-                f"{have['extension']}: bring both to one version",
+                f"[CITUS_NODE_VERSION_MISMATCH] {host} has Citus {answer['extension']}, but the coordinator has "
+                f"{have['extension']}; install the same version on both",
                 True,
             )
 
 
-def _no_room(want: Want, have: Have, emptied):
-    """Return which nodes cannot take what the others give up."""
-    hosts, staying = names(want), {endpoint_of(node) for node in _present(want) if node["shards"]}
-    takers = [
+def _check_disk_space(want: Want, have: Have, drained):
+    """Return a message for each node that lacks the disk space for its share of the drained shards."""
+    hosts, staying = names(want), {endpoint_of(node) for node in _list_present(want) if node["shards"]}
+    receivers = [
         endpoint
         for endpoint, node in have["nodes"].items()
         if endpoint in staying or (node["group"] == 0 and node["takes"])
     ]
-    takers += [endpoint for endpoint in staying if endpoint not in have["nodes"]]
-    if not takers:
-        leaving = ", ".join(hosts[endpoint] for endpoint in emptied)
-        verb = "hold" if len(emptied) > 1 else "holds"
+    receivers += [endpoint for endpoint in staying if endpoint not in have["nodes"]]
+    if not receivers:
+        leaving = ", ".join(hosts[endpoint] for endpoint in drained)
+        verb = "hold" if len(drained) > 1 else "holds"
         return [
-            f"[CITUS_NO_DRAIN_TARGET] {leaving} {verb} the last shards, and no other node could take them: "
-            "add one first"
+            f"[CITUS_NO_DRAIN_TARGET] {leaving} {verb} shards, but no other node can receive them; add a worker first"
         ]
-    held = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*takers, *emptied]]
-    total = [each for each in held if each is not None]
-    if len(total) < len(held):
+    sizes = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*receivers, *drained]]
+    total = [each for each in sizes if each is not None]
+    if len(total) < len(sizes):
         return []
-    share, problems = sum(total) / len(takers), []
-    for endpoint, has in zip(takers, total):
-        needs, free = (share - has) * MARGIN, want["free_bytes"].get(endpoint)
+    share, problems = sum(total) / len(receivers), []
+    for endpoint, used in zip(receivers, total):
+        needs, free = (share - used) * MARGIN, want["free_bytes"].get(endpoint)
         if free is not None and needs > free:
             problems.append(
-                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {pg_size(free)} free and would "
-                f"need about {pg_size(needs)} for the shards of {', '.join(hosts[each] for each in emptied)}"
+                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {pg_size(free)} free, but needs "
+                f"about {pg_size(needs)} for the shards of {', '.join(hosts[each] for each in drained)}"
             )
     return problems
 
@@ -192,31 +193,31 @@ def names(want: Want) -> dict[str, str]:
 
 
 def notes(want: Want, have: Have) -> list[str]:
-    """Return what an operator should know and a run does not change."""
+    """Return warnings about conditions that the run does not change."""
     hosts, found = names(want), []
-    silent = list(_silent(want, have, [], []))
+    unusable = list(_check_nodes(want, have, [], []))
     for endpoint, node in have["nodes"].items():
         if endpoint not in hosts and node["group"] != 0:
             found.append(
-                f"[CITUS_NODE_NOT_IN_INVENTORY] {endpoint} is a node that the inventory lacks, "
-                f"with {have['shards'][endpoint]['count']} shards: add its host, as absent if it is to be removed"
+                f"[CITUS_NODE_NOT_IN_INVENTORY] node {endpoint}, with {have['shards'][endpoint]['count']} shards, is "
+                "not in the inventory; add its host, and mark it absent to remove it"
             )
-    found += [text for text, _hard in silent]
+    found += [text for text, _is_fatal in unusable]
     idle = [
         hosts[endpoint_of(node)]
-        for node in _present(want)
+        for node in _list_present(want)
         if node["shards"] and endpoint_of(node) in have["nodes"] and not have["shards"][endpoint_of(node)]["count"]
     ]
     if idle and any(answer["count"] for answer in have["shards"].values()) and not want["rebalance"]:
         found.append(
-            f"[CITUS_NODE_HAS_NO_SHARDS] {', '.join(idle)} holds no shards yet: "
-            "only a rebalance moves those that there are"
+            f"[CITUS_NODE_HAS_NO_SHARDS] no shards are on {', '.join(idle)} yet; rebalance to move existing shards "
+            "there"
         )
     return found
 
 
 def describe(step: Step, hosts) -> str:
-    """Return a step as a sentence."""
+    """Return the message for a step. `hosts` is {endpoint: inventory name}."""
     host = hosts.get(step.get("endpoint"), step.get("endpoint"))
     if step["do"] == "coordinator":
         return f"[CITUS_COORDINATOR_SET_ADDRESS] set the coordinator's address to {step['endpoint']}" + (
@@ -232,21 +233,21 @@ def describe(step: Step, hosts) -> str:
     return {
         "add": f"[CITUS_NODE_ADD] add {host}",
         "activate": f"[CITUS_NODE_ACTIVATE] activate {host}",
-        "sync": "[CITUS_METADATA_WAIT] wait until every node has the metadata",
-        "take_shards": f"[CITUS_NODE_ALLOW_SHARDS] let {host} hold shards again",
-        "drain": f"[CITUS_NODE_DISALLOW_SHARDS] let {host} get no more shards",
-        "wait": "[CITUS_MOVE_WAIT] wait until the shards have moved",
+        "sync": "[CITUS_METADATA_WAIT] wait for metadata to sync to all nodes",
+        "take_shards": f"[CITUS_NODE_ALLOW_SHARDS] allow shards on {host} again",
+        "drain": f"[CITUS_NODE_DISALLOW_SHARDS] stop placing new shards on {host}",
+        "wait": "[CITUS_MOVE_WAIT] wait for the shard moves to finish",
         "remove": f"[CITUS_NODE_REMOVE] remove {host}",
-        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shard and is unreachable or empty",
+        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shards and is unreachable or empty",
     }[step["do"]]
 
 
 def afterwards(want: Want, have: Have) -> dict[str, NodeState]:
-    """Return the nodes as they will be."""
+    """Return the expected node states after all steps have run."""
     nodes = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    for node in _present(want):
+    for node in _list_present(want):
         nodes[endpoint_of(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
-    for node in _absent(want):
+    for node in _list_absent(want):
         nodes.pop(endpoint_of(node), None)
     takes = next((node["takes"] for node in have["nodes"].values() if node["group"] == 0), False)
     nodes[endpoint_of(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}
@@ -254,7 +255,7 @@ def afterwards(want: Want, have: Have) -> dict[str, NodeState]:
 
 
 def shown(nodes, hosts):
-    """Return nodes as text, for a diff."""
+    """Format node states for a diff, one node per line."""
     return "".join(
         f"{hosts.get(endpoint, endpoint)} {endpoint}: {'coordinator' if node['group'] == 0 else 'worker'}"
         f"{'' if node['active'] else ', inactive'}{', may hold shards' if node['takes'] else ''}\n"

@@ -1,4 +1,4 @@
-"""What is wanted of a rebalance, what there is, and what is done about it."""
+"""Types for the request, observed state and steps of a rebalance."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class Want(typing.TypedDict):
 
 
 class Have(Cluster):
-    # those that the server plans
+    # The moves that Citus plans.
     moves: list[Move]
 
 

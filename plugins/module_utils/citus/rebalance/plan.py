@@ -1,4 +1,4 @@
-"""What a rebalance of a Citus cluster does, and when it is refused: pure, so that each decision is a test case."""
+"""Plan a rebalance of a Citus cluster. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
     endpoint_of,
@@ -26,24 +26,24 @@ STEP_HAZARDS = {
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Moves that are under way are waited for first, and then it is planned anew."""
+    """Return the steps in order. If a job is running, wait for it; the module then plans again. Raises Refused."""
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); "
-            "shards are moved from the coordinator"
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); run the rebalance on the "
+            "coordinator"
         )
     if want["stop"]:
         return [{"do": "stop", "job": have["job"]["id"]}] if have["job"] else []
     if have["job"]:
         return [{"do": "wait"}]
     hosts = names(want)
-    silent = [
-        f"[CITUS_NODE_UNREACHABLE] {hosts.get(endpoint, endpoint)} does not answer ({answer['message']})"
+    unreachable = [
+        f"[CITUS_NODE_UNREACHABLE] {hosts.get(endpoint, endpoint)} is unreachable ({answer['message']})"
         for endpoint, answer in have["answers"].items()
         if not answer["ok"]
     ]
-    if silent:
-        raise Refused(*silent)
+    if unreachable:
+        raise Refused(*unreachable)
     # Citus cannot list the moves of a damaged cluster. That must reach the guard instead of passing as balanced.
     if not have["moves"] and is_intact(have):
         return []
@@ -55,12 +55,12 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def names(want: Want) -> dict[str, str]:
-    """Return {endpoint: inventory name}, as far as they are told."""
+    """Return {endpoint: inventory name} for the nodes in the request."""
     return {endpoint_of(node): node["host"] for node in want["nodes"]}
 
 
 def describe(step: Step, hosts) -> str:
-    """Return a step as a sentence."""
+    """Return the message for a step. `hosts` is {endpoint: inventory name}."""
     if step["do"] == "move":
         endpoint, to = (hosts.get(step[end], step[end]) for end in ("from", "to"))
         return (
@@ -69,13 +69,13 @@ def describe(step: Step, hosts) -> str:
         )
     return {
         "start": "[CITUS_REBALANCE_START] start a rebalance",
-        "stop": f"[CITUS_REBALANCE_STOP] end the shard moves of job {step.get('job')}",
-        "wait": "[CITUS_MOVE_WAIT] wait until the shards have moved",
+        "stop": f"[CITUS_REBALANCE_STOP] cancel rebalance job {step.get('job')}",
+        "wait": "[CITUS_MOVE_WAIT] wait for the shard moves to finish",
     }[step["do"]]
 
 
 def evenness(have: Have, hosts) -> list[str]:
-    """Return what each node holds, as sentences."""
+    """Return a message with the shard count and size of each node that holds or may hold shards."""
     found = []
     for endpoint, answer in have["shards"].items():
         if answer["count"] or have["nodes"][endpoint]["takes"]:

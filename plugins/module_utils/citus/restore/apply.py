@@ -1,4 +1,4 @@
-"""One phase of a restore on one node. What a run that was killed has done already is not done again."""
+"""Run the phases of a restore on one node. A journal lets a rerun skip the work that is already done."""
 
 import contextlib
 import glob
@@ -17,14 +17,14 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import wit
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
-# A server that was stopped in order answers at once; the nodes find each other when all do.
+# Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
 READY_SECONDS, TOGETHER_SECONDS = 300, 120
 
 
 class Restore:
-    """The restore of a node: `node` is {version, cluster, data_dir, port, database, roles}, `programs` are of backups.
+    """The restore of one node. `node` is {version, cluster, data_dir, port, database, roles}.
 
-    `hba` are the files that let clients in (`open`) and that do not (`closed`).
+    `programs` runs the backup jobs. `hba` has two versions of pg_hba.conf: `open` admits clients and `closed` does not.
     """
 
     def __init__(self, node, programs, plan: Plan, hba):
@@ -32,42 +32,44 @@ class Restore:
         self.journal = journals.read(programs.state)
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
-    def _begin(self, **of_now):
-        """Remember a new restore, and nothing of one before: its former data is none of this one."""
-        self.journal = journals.write(self.programs.state, Journal(**of_now))  # type: ignore[typeddict-item]
+    def _start_journal(self, **entries):
+        """Replace the journal, so that an earlier restore's previous data is not mistaken for this one's."""
+        self.journal = journals.write(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
-    def _note(self, **more):
-        self._begin(**{**self.journal, **more})
+    def _update_journal(self, **more):
+        self._start_journal(**{**self.journal, **more})
 
     @property
     def _state(self):
         return self.journal.get("state", "")
 
-    def _begun(self):
-        """Whether the journal is about what is asked for, and not of a restore that has ended on all nodes."""
+    def _is_in_progress(self):
+        """Whether the journal belongs to the requested restore, and that restore is unfinished on some node."""
         ended = self._state == "done" and not self.plan.get("goes_on")
         return not ended and self.journal.get("point") == self.plan["point"]
 
-    # -- the phases, in their order
+    # -- Phases, in order
 
     def fetch(self, source):
-        """Restore beside the data that is there; nobody notices it. `source` is the repository of another cluster.
+        """Restore into a directory next to the current data, without affecting clients. Return notes.
 
-        Returns what was found in it, as notes.
+        `source` is the configuration of another cluster's repository, if any.
         """
-        if self._begun() and self._state != "fetching":
+        if self._is_in_progress() and self._state != "fetching":
             return []
         if self.plan["point"] == FORMER:
-            former = self._former()
-            self._throw_away()
-            self._begin(state="fetched", point=FORMER, incoming=former)
+            former = self._find_previous_data()
+            self._discard_fetched()
+            self._start_journal(state="fetched", point=FORMER, incoming=former)
             return []
         data = self.node["data_dir"].rstrip("/")
-        if not self._begun():
-            self._throw_away()
-            # links within the data will name it for good
+        if not self._is_in_progress():
+            self._discard_fetched()
+            # Symbolic links in the restored data keep this path permanently.
             tablespaces = f"{data}.tablespaces-{_stamp()}"
-            self._begin(state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces)
+            self._start_journal(
+                state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces
+            )
         folder, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
         owner = pwd.getpwnam(USER)
         for path in (folder, tablespaces):
@@ -77,80 +79,81 @@ class Restore:
         found = self.programs.run(
             "fetch", {**self.plan, "source": source, "folder": folder, "tablespaces": tablespaces}
         )
-        with contextlib.suppress(OSError):  # there are none
+        with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             os.rmdir(tablespaces)
-        self._note(state="fetched", tables=found["tables"])
-        return [
-            f"[RESTORE_ROW_COUNT] {len(found['tables'])} tables with {sum(found['tables'].values())} rows are restored"
-        ]
+        self._update_journal(state="fetched", tables=found["tables"])
+        return [f"[RESTORE_ROW_COUNT] restored {len(found['tables'])} tables with {sum(found['tables'].values())} rows"]
 
-    def _former(self):
-        """Return where the data of before the last restore lies; that of an older one is of another moment."""
-        beside = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
-        former = self.journal.get("former") or max(beside, default="")
+    def _find_previous_data(self):
+        """Return the directory that the last restore replaced. Older ones would not match the other nodes."""
+        candidates = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
+        former = self.journal.get("former") or max(candidates, default="")
         if not os.path.isdir(former):
-            raise Refused("[RESTORE_PREVIOUS_DATA_MISSING] there is no former data beside that of now")
+            raise Refused(
+                "[RESTORE_PREVIOUS_DATA_MISSING] the data directory from before the last restore does not exist"
+            )
         return former
 
-    def _throw_away(self):
-        """Remove what a restore to another point has left that had not replaced anything."""
+    def _discard_fetched(self):
+        """Delete data that was fetched but never put in place."""
         if self._state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
                 shutil.rmtree(path, ignore_errors=True)
 
     def close(self):
-        """Stop the server; when it starts again, it answers nodes alone."""
+        """Stop the server, and configure it to accept only other nodes when it starts again."""
         if self._state in ("replaced", "done"):
             return
-        # the restored data has the roles of another time, and a run that goes on cannot see those of before
-        self._note(state="closed", role=self.plan.get("role") or self.journal.get("role", ""))
+        # Record the current role: the restored data has older roles, and a rerun could no longer query it.
+        self._update_journal(state="closed", role=self.plan.get("role") or self.journal.get("role", ""))
         files.write(self.hba["closed"])
         systemd.do("stop", self.unit)
 
     def replace(self):
-        """Put the restored data in the place of that of now, which stays beside it, and start."""
+        """Swap in the restored data directory and start the server. The previous directory is kept."""
         data = self.node["data_dir"].rstrip("/")
         if self._state == "closed":
             incoming, former = self.journal["incoming"], f"{data}.before-{_stamp()}"
-            # a run that was killed between the two has left a name without a folder
+            # After an interruption between the two renames, the data directory does not exist.
             if os.path.isdir(data) and os.path.isdir(incoming):
-                self._note(former=former)
+                self._update_journal(former=former)
                 os.rename(data, former)
             if os.path.isdir(incoming):
                 os.rename(incoming, data)
-            self._note(state="replaced")
+            self._update_journal(state="replaced")
         if self._state != "done":
             self._start()
 
     def prove(self):
-        """Return what is not whole of the cluster, as sentences; asked of its coordinator."""
+        """Verify the restored cluster on its coordinator. Return the problems that persist until the timeout."""
         until = time.monotonic() + TOGETHER_SECONDS
         while True:
             try:
-                with self._database() as connection:
-                    problems = self._problems(connection)
+                with self._connect() as connection:
+                    problems = self._find_problems(connection)
             except citus_sql.Error as error:
                 problems = [with_default("[RESTORE_QUERY_FAILED]", citus_sql.sentence(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
 
-    def _problems(self, connection):
+    def _find_problems(self, connection):
         refused = citus_health.refused(connection, {})
         if refused:
-            return [f"[RESTORE_NODES_DISCONNECTED] nodes do not reach each other: {', '.join(refused)}"]
-        # those that were prepared at the restore point are settled by what the coordinator noted
+            return [f"[RESTORE_NODES_DISCONNECTED] connections between nodes fail: {', '.join(refused)}"]
+        # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
         citus_sql.run(connection, "SELECT pg_catalog.recover_prepared_transactions()")
-        open_ones = citus_sql.rows(
+        prepared = citus_sql.rows(
             connection,
             "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes('SELECT count(*) FROM pg_prepared_xacts"
             " WHERE gid LIKE ''citus_%''') JOIN pg_catalog.pg_dist_node USING (nodeid)"
             " WHERE NOT success OR result <> '0'",
         )
-        if open_ones:
+        if prepared:
             return [
-                f"[RESTORE_PREPARED_TRANSACTIONS_REMAIN] {row['nodename']} has prepared transactions: {row['result']}"
-                for row in open_ones
+                f"[RESTORE_PREPARED_TRANSACTIONS_REMAIN] {row['nodename']} has unresolved prepared transactions: "
+                f"{row['result']}"
+                for row in prepared
             ]
         for row in citus_sql.rows(
             connection, "SELECT logicalrelid::regclass::text AS name FROM pg_catalog.pg_dist_partition"
@@ -159,36 +162,38 @@ class Restore:
         return []
 
     def finish(self, password):
-        """Let clients in; return notes: where the data of before lies, and why no backups go on, if so.
+        """Admit clients and resume backups. Return notes on the previous data and on any failure to resume.
 
-        The data has the logins of another time, so the application gets its own before, with the `password` of now.
+        The restored data has old credentials, so the application's current role and `password` are set first.
         """
-        with self._database("postgres") as connection:
+        with self._connect("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")
             citus_roles.give(connection, self.node["roles"], role, password)
         files.write(self.hba["open"])
         self._reload()
-        self._note(state="done", role="")
+        self._update_journal(state="done", role="")
         former = self.journal.get("former")
         notes = (
-            [f"[RESTORE_PREVIOUS_DATA_KEPT] the data of before is in {former}, until somebody removes it"]
+            [f"[RESTORE_PREVIOUS_DATA_KEPT] the previous data is kept in {former} until you delete it"]
             if former
             else []
         )
         try:
             self.programs.run("stanza", {"upgrade": True})
         except Refused as error:
-            notes.append(f"[RESTORE_BACKUPS_NOT_RESUMED] clients are in, and no backups go on: {error}")
+            notes.append(
+                f"[RESTORE_BACKUPS_NOT_RESUMED] clients can connect, but backups could not be resumed: {error}"
+            )
         return notes
 
-    def take_back(self):
-        """Have everything as it was before, clients among it; what was restored is thrown away."""
+    def roll_back(self):
+        """Put the previous data back, admit clients and delete the restored data."""
         if self._state in ("", "done"):
             return
         data, incoming = self.node["data_dir"].rstrip("/"), self.journal["incoming"]
         if not is_open(self.journal):
-            # the next run may be one that restores: it puts the folders into their places again
-            self._note(state="closed")
+            # If the rollback is interrupted, this state lets the next run continue the restore instead.
+            self._update_journal(state="closed")
             former = self.journal.get("former", "")
             if former and os.path.isdir(former):
                 systemd.do("stop", self.unit)
@@ -197,11 +202,11 @@ class Restore:
                 os.rename(former, data)
             files.write(self.hba["open"])
             self._start()
-            self._note(state="fetched")
-        self._throw_away()
+            self._update_journal(state="fetched")
+        self._discard_fetched()
         journals.forget(self.programs.state)
 
-    # -- the server
+    # -- Server control
 
     def _start(self):
         log = f"/var/log/postgresql/postgresql-{self.node['version']}-{self.node['cluster']}.log"
@@ -210,21 +215,21 @@ class Restore:
         until = time.monotonic() + READY_SECONDS
         while True:
             try:
-                with self._database("postgres") as connection:
+                with self._connect("postgres") as connection:
                     if not citus_sql.value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
                         return
                     why = "it is in recovery"
             except (citus_sql.Error, citus_sql.Absent) as error:
                 why = citus_sql.sentence(error)
             if time.monotonic() > until:
-                raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} does not answer after {READY_SECONDS} s: {why}")
+                raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} is not ready after {READY_SECONDS} s: {why}")
             time.sleep(0.2)
 
     def _reload(self):
-        with self._database("postgres") as connection:
+        with self._connect("postgres") as connection:
             citus_sql.run(connection, "SELECT pg_catalog.pg_reload_conf()")
 
-    def _database(self, name=None):
+    def _connect(self, name=None):
         where = {
             "port": self.node["port"],
             "socket_dir": SOCKETS,

@@ -1,4 +1,4 @@
-"""What a node is told of a restore, what it remembers of one, and in which order it goes through it."""
+"""Types for a node's restore plan and journal."""
 
 from __future__ import annotations
 
@@ -6,51 +6,51 @@ import typing
 
 
 class Plan(typing.TypedDict, total=False):
-    """What is meant for one node; nothing where its former data comes back."""
+    """The restore plan of one node. It has no backup fields if the data is already on the node."""
 
-    # name of the restore point
+    # Name of the restore point.
     point: str
-    # of the backup that leads there, its size in bytes, and the timeline of the point
+    # The base backup, its size, and the restore point's timeline.
     label: str
     bytes: int
     timeline: int
-    # the node group, and {group: [address, port]} of all nodes as they are to be
+    # This node's group, and {group: [address, port]} of all nodes after the restore.
     group: int
     addresses: dict[str, list]
-    # of which node it is
+    # The stanza to restore from.
     stanza: str
-    # whether a restore to this point has begun on some node, be it done on others
+    # Whether this run resumes a restore that is unfinished on some node.
     goes_on: bool
-    # whether one of those lets clients in, so that there is no way back for the others
+    # Whether any node already admits clients, which rules out a rollback.
     let_in: bool
-    # as whom the application logs in, where the data of before has told it
+    # The role that the application used before the restore, if known.
     role: str
 
 
 class Journal(typing.TypedDict, total=False):
-    """How far a restore is on this node; empty where none was begun."""
+    """The progress of a restore on this node. Empty if none was started."""
 
-    # one of STATES
+    # One of STATES.
     state: str
     point: str
-    # the folder that takes the place of the data, and the one where that of before lies
+    # Directories of the restored data and of the data that it replaces.
     incoming: str
     former: str
-    # where tablespaces of the restored data lie
+    # Directory of the restored tablespaces.
     tablespaces: str
-    # {table: rows} that were counted
+    # {table: row count}
     tables: dict[str, int]
-    # as whom the application logged in before clients were kept out
+    # The role that the application used before clients were blocked.
     role: str
 
 
-# fetching: it may be half there; fetched: it waits beside the data; closed: the server is down, or answers nobody but
-# nodes; replaced: the restored data is in place; done: clients are let in. Before `closed` nobody has noticed anything.
+# fetching: the download may be incomplete. fetched: the data is ready. closed: the server is stopped or accepts only
+# nodes. replaced: the restored data is in place. done: clients are admitted. Clients are unaffected before `closed`.
 STATES = ("fetching", "fetched", "closed", "replaced", "done")
-# The former data, as if it were a restore point.
+# The restore point name that selects the data from before the last restore.
 FORMER = "former"
 
 
 def is_open(journal: Journal) -> bool:
-    """Whether a restore has nothing changed yet that clients notice, or has ended."""
+    """Whether clients are admitted: the restore has not blocked them yet, or has finished."""
     return journal.get("state") not in ("closed", "replaced")

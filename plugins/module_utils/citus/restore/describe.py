@@ -1,4 +1,4 @@
-"""The phases of a restore as sentences, the same in check mode. Pure."""
+"""Messages for the phases of a restore, which are the same in check mode. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Plan
 
@@ -6,18 +6,20 @@ PHASES = ("observe", "fetch", "close", "replace", "prove", "finish")
 
 
 def describe(phase, node, plan: Plan) -> str:
-    """Return what a phase does on a node, which is {version, cluster, data_dir, ...}."""
+    """Return the message for a phase. `node` is {version, cluster, ...}."""
     name, is_former = f"{node['version']}/{node['cluster']}", plan["point"] == FORMER
     return {
-        "fetch": "[RESTORE_USE_PREVIOUS_DATA] take the former data"
+        "fetch": "[RESTORE_USE_PREVIOUS_DATA] use the data from before the last restore"
         if is_former
-        else f"[RESTORE_USE_FETCHED_DATA] take what is restored to {plan['point']}"
+        else f"[RESTORE_USE_FETCHED_DATA] use the data already fetched for {plan['point']}"
         if "label" not in plan
-        else f"[RESTORE_FETCH] restore backup {plan['label']} to {plan['point']} beside the data, "
-        "and count what is there",
-        "close": f"[RESTORE_BLOCK_CLIENTS] stop {name}, and keep clients out",
-        "replace": f"[RESTORE_REPLACE_DATA] put {'the former' if is_former else 'the restored'} data "
-        f"in place of that of now, which stays, and start {name}",
-        "prove": "[RESTORE_VERIFY] let the nodes find each other, settle prepared transactions, ask every table",
-        "finish": f"[RESTORE_ALLOW_CLIENTS] let clients in to {name}",
+        else f"[RESTORE_FETCH] restore backup {plan['label']} to {plan['point']} in a separate directory, and count "
+        "its rows",
+        "close": f"[RESTORE_BLOCK_CLIENTS] stop {name} and block clients",
+        "replace": (
+            f"[RESTORE_REPLACE_DATA] switch to {'the previous' if is_former else 'the restored'} data, keep the "
+            f"current data directory, and start {name}"
+        ),
+        "prove": "[RESTORE_VERIFY] test connections between nodes, resolve prepared transactions and query every table",
+        "finish": f"[RESTORE_ALLOW_CLIENTS] admit clients to {name}",
     }[phase]

@@ -1,4 +1,4 @@
-"""What a node remembers of a restore. It outlives a loss of power."""
+"""The durable record of a restore's progress on a node."""
 
 import json
 import os
@@ -7,12 +7,12 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contrac
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 
 NAME = "journal.json"
-# There as long as clients are kept out: a run of citus.yml would let them in.
+# This marker file exists while clients are blocked, so that citus.yml does not admit them.
 CLOSED = "restoring"
 
 
 def read(state) -> Journal:
-    """Return it; it is empty where no restore was begun."""
+    """Return the journal in the state directory, or {} if no restore was started."""
     try:
         with open(os.path.join(state, NAME), encoding="utf-8") as file:
             return json.load(file)

@@ -1,4 +1,4 @@
-"""Take one step of a plan for the PostgreSQL of a Citus node. No thinking here: that is citus/server/plan.py."""
+"""Run the steps that plan.py produces for a node's PostgreSQL server."""
 
 import contextlib
 import os
@@ -26,16 +26,16 @@ READY_SECONDS, CREATE_SECONDS = 60, 600
 
 
 def apply(step: Step, want: Want, have: Have) -> None:
-    """Take one step."""
+    """Run one step of the plan."""
     do = step["do"]
     if do == "create cluster":
-        _create(want, have)
+        _create_cluster(want, have)
     elif do in ("write", "remove"):
         if step["path"] == want["conf"]["path"]:
-            # also where the cluster has only just been made
+            # Validate here too, because a new cluster did not exist at planning time.
             citus_server_candidate.meaning(want, [])
             rollback.save(want, have)
-        files.write(_file(step, want))
+        files.write(_find_file(step, want))
     elif do == "certificate":
         certificate.install(want["tls"], USER)
     elif do == "start":
@@ -43,13 +43,13 @@ def apply(step: Step, want: Want, have: Have) -> None:
     elif do == "reload":
         _reload(want, have)
     elif do == "restart":
-        # after an upgrade these are other libraries than those that run
+        # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.meaning(want, [])
         _start_or_roll_back("restart", want, have)
 
 
 def _start(action, want: Want, have: Have):
-    unit_start.run(action, unit(want), _log(want))
+    unit_start.run(action, unit(want), _log_path(want))
     _wait_ready(want, have)
 
 
@@ -66,7 +66,7 @@ def _start_or_roll_back(action, want: Want, have: Have):
                 f"[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration ({text_of(error)}) "
                 f"nor the previous one ({text_of(second_error)})"
             ) from error
-        raise _rolled_back(error) from error
+        raise _make_rollback_error(error) from error
 
 
 def _is_in_transition(want: Want):
@@ -75,7 +75,7 @@ def _is_in_transition(want: Want):
     return len(lines) > 7 and lines[7].strip() in ("starting", "stopping") and os.path.exists(f"/proc/{lines[0]}")
 
 
-def _rolled_back(error):
+def _make_rollback_error(error):
     return RuntimeError(
         f"[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: {text_of(error)}"
     )
@@ -86,16 +86,16 @@ def kept_data_prefix(have: Have) -> str:
     return f"{have['data']['path']}.replaced-"
 
 
-def _log(want: Want):
+def _log_path(want: Want):
     return f"/var/log/postgresql/postgresql-{want['version']}-{want['cluster']}.log"
 
 
-def _file(step: Step, want: Want):
+def _find_file(step: Step, want: Want):
     return next(file for file in [want["conf"], *want["files"]] if file["path"] == step["path"])
 
 
-def _create(want: Want, have: Have):
-    """Make the cluster. What a former one of this name left in its folder would be read silently: it is set aside."""
+def _create_cluster(want: Want, have: Have):
+    """Create the database cluster. Leftover directories are renamed, so that old configuration is not read."""
     if have["unit"]["active"] not in ("inactive", "failed"):
         # A server that has lost its data directory cannot shut down cleanly.
         if have["unit"]["pid"]:
@@ -118,7 +118,7 @@ def _create(want: Want, have: Have):
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
     if done.returncode:
         raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster: {(done.stderr or done.stdout).strip()}")
-    # its unit is made by a generator
+    # A systemd generator creates the cluster's unit.
     systemd.do("daemon-reload")
 
 
@@ -140,7 +140,7 @@ def _reload(want: Want, have: Have):
             if not rollback.restore(want, have):
                 raise
             _reload_and_wait(connection)
-            raise _rolled_back(error) from error
+            raise _make_rollback_error(error) from error
 
 
 def _reload_and_wait(connection):
@@ -162,6 +162,6 @@ def _wait_ready(want: Want, have: Have):
         except (citus_sql.Error, citus_sql.Absent) as error:
             if time.monotonic() > until:
                 raise RuntimeError(
-                    f"[CITUS_START_TIMEOUT] {want['cluster']} does not answer after {READY_SECONDS} s: {text_of(error)}"
+                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: {text_of(error)}"
                 ) from error
             time.sleep(0.2)

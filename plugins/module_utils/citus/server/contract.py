@@ -1,4 +1,4 @@
-"""What is wanted of the PostgreSQL of a node, what there is, and what is done about it."""
+"""Types for the desired state, observed state and steps of a node's PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Database(typing.TypedDict, total=False):
 
 
 class Request(typing.TypedDict):
-    """As a module is told it."""
+    """The options of the citus_server module."""
 
     host: str
     confirm: list[str]
@@ -38,7 +38,7 @@ class Request(typing.TypedDict):
     archive_command: str
     password: str
     phase: str
-    # packages that apt is about to replace
+    # Packages that APT is about to upgrade.
     upgrades: dict[str, dict]
     packages: list[str]
     other_files: list[str]
@@ -46,18 +46,18 @@ class Request(typing.TypedDict):
 
 
 class Want(Request):
-    """With what this machine makes of it."""
+    """The request, plus the settings computed for this host."""
 
     settings: dict[str, typing.Any]
     restart: bool
 
 
 class Running(typing.TypedDict):
-    # rows of pg_settings
+    # Rows of pg_settings, by name.
     settings: dict[str, dict]
     version: str
     standby: bool
-    # when it has last read its files, in seconds since the epoch
+    # Unix time of the last configuration load.
     loaded: float
 
 
@@ -75,7 +75,7 @@ class FoundDatabase(_FoundDatabase, total=False):
 
 class Have(typing.TypedDict):
     facts: dict
-    # of the installed server
+    # (major, minor) of the installed server.
     version: tuple[int, int] | None
     # Whether the cluster has both a configuration and a data directory.
     exists: bool
@@ -88,14 +88,14 @@ class Have(typing.TypedDict):
     unit: UnitState
     tls: CertificateState
     free_bytes: int
-    # None where the server does not answer
+    # None if the server is not running.
     running: Running | None
-    # whether a file is newer than what that has read: a run was killed in between
+    # Whether a file changed after the last reload, because a run was interrupted.
     unread: bool
     database: FoundDatabase | None
-    # what the installed server makes of settings that changed and that it takes at a start alone
+    # New values, as parsed by the installed server, of changed settings that need a restart.
     meant: dict[str, str]
-    # what runs and what is installed
+    # {component: (running version, installed version)}
     versions: dict[str, tuple[str, str]]
 
 

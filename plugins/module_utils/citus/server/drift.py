@@ -1,4 +1,4 @@
-"""Whether the server of a node is what the inventory says. Reads only."""
+"""Compare a node's server with the inventory. Read-only."""
 
 import typing
 from subprocess import TimeoutExpired
@@ -15,19 +15,19 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import cod
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused, Unusable
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import guard
 
-# What keeps a node from being looked at or changed.
+# Expected errors while inspecting or changing a node.
 FAILURES = (Refused, Unusable, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
-# What pg_settings says of a setting that is taken at a start alone.
+# pg_settings.context of settings that need a restart.
 AT_START = "postmaster"
 
 
 def wanted(params, have: Have) -> Want:
-    """Return what is wanted, with the settings that this machine makes of it."""
+    """Return the desired state, including the settings computed for this host."""
     machine = {"memory_mb": have["facts"]["memory_mb"], "cores": have["facts"]["cores"]}
     cluster = {
         key: params[key] for key in ("nodes", "clients", "address", "addresses", "port", "archive_command", "tls")
     }
-    # before the packages are there, the newest release of the series is what will come
+    # Before the installation, assume the newest minor release.
     cluster["version"] = have["version"] or (int(params["version"]), 99)
     settings = citus_settings.merged(machine, cluster, params["layers"])
     conf = {**params["conf"], "content": params["conf"]["content"] + citus_settings.text(settings)}
@@ -36,7 +36,7 @@ def wanted(params, have: Have) -> Want:
 
 
 def look(params) -> tuple[Want, Have]:
-    """Return (what is wanted, what there is)."""
+    """Return (desired state, observed state)."""
     merged, _secret = files.revealed(params["files"])
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
     rotates = params["phase"] in ("observe", "change")
@@ -45,13 +45,13 @@ def look(params) -> tuple[Want, Have]:
     want = wanted(params, have)
     on_disk = have["files"][want["conf"]["path"]]
     if have["running"] and have["data"]["is_initialized"] and on_disk and on_disk["text"] != want["conf"]["content"]:
-        names = _restarting(want, have["running"], on_disk["text"] or "")
+        names = _find_restart_settings(want, have["running"], on_disk["text"] or "")
         have["meant"] = citus_server_candidate.meaning(want, names)
     return want, have
 
 
-def _restarting(want: Want, running: Running, text) -> list[str]:
-    """Return the settings whose line changes, and which the server takes at a start alone."""
+def _find_restart_settings(want: Want, running: Running, text) -> list[str]:
+    """Return the names of the changed settings that need a restart."""
     lines = set((want["conf"]["content"] or "").splitlines()) ^ set(text.splitlines())
     names = {line.split(" = ")[0] for line in lines}
     return sorted(name for name, each in running["settings"].items() if each["context"] == AT_START and name in names)
@@ -78,6 +78,6 @@ def drift(params):
 
 
 def sentence(error, params):
-    """Return why a node cannot be looked at or changed, as a sentence."""
+    """Return the message for an error on a node, with its configuration directory."""
     code, text = code_of(citus_sql.coded_message(error)), text_of(error)
-    return f"[{code}] {text[:1].upper()}{text[1:]}. Its folder is {folder(params)}."
+    return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {folder(params)}."

@@ -1,4 +1,4 @@
-"""What there is of a Citus node on this machine: packages, cluster, files, certificate, server. Reads only."""
+"""Inspect a Citus node: packages, database cluster, files, certificate and running server. Read-only."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ def unit(want: Request) -> str:
 
 
 def folder(want: Request) -> str:
-    """Return the folder of the cluster's configuration."""
+    """Return the cluster's configuration directory."""
     return f"{ETC}/{want['version']}/{want['cluster']}"
 
 
 def observe(want: Request) -> Have:
-    """Return what is there; `running` is None where the server does not answer."""
+    """Return the node's observed state. `running` is None if the server is not running."""
     facts = machine.observe(want["packages"], want["other_files"], want.get("claims"))
     paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
     data = data_directory.observe(want["data_dir"])
@@ -59,28 +59,28 @@ def observe(want: Request) -> Have:
         "versions": {},
     }
     if not have["exists"]:
-        # what a former cluster left there is set aside as this one is made
+        # Leftover configuration files are moved away when the cluster is created.
         have["files"].update({path: None for path in paths if path.startswith(f"{folder(want)}/")})
     elif have["unit"]["active"] in ("active", "reloading"):
         with server(want, have) as connection:
-            running = have["running"] = _running(connection)
-            database = have["database"] = _database(connection, want["database"])
+            running = have["running"] = _inspect_running_server(connection)
+            database = have["database"] = _inspect_database(connection, want["database"])
         if database["exists"]:
             with server(want, have, want["database"]["name"]) as connection:
-                database["extensions"], database["library"] = _extensions(connection)
+                database["extensions"], database["library"] = _inspect_extensions(connection)
                 have["metadata"] = read_metadata(connection)
         have["unread"] = files.newer(paths, running["loaded"]) or certificate.unread(want["tls"], running["loaded"])
-        have["versions"] = _versions(want, have, running, database)
+        have["versions"] = _collect_versions(want, have, running, database)
     elif configured != data or data["has_databases"]:
         have["metadata"] = None
     return have
 
 
 def wrong(want: Request) -> list[str]:
-    """Return what cannot work here: a folder on the way is closed to the server, or a Python has no library."""
+    """Return errors for an inaccessible data directory and for missing Python libraries."""
     text = folders.closed_to(want["data_dir"], USER)
     found = (
-        [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; let it pass (chmod o+x), or write another path"]
+        [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
         if text
         else []
     )
@@ -89,13 +89,13 @@ def wrong(want: Request) -> list[str]:
 
 
 def server(want: Request, have: Have, database="postgres"):
-    """Return a connection to the server of this machine, which closes at the end of a with statement."""
+    """Return a context manager that yields a connection to the local server and closes it."""
     connection_args = {"port": port_on_disk(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
     return contextlib.closing(citus_sql.connect({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
 
 
 def _free_bytes(path):
-    """Return the space that is left where the data lies, or will lie."""
+    """Return the free bytes on the file system of a path, which need not exist yet."""
     while not os.path.exists(path):
         path = os.path.dirname(path)
     found = os.statvfs(path)
@@ -113,17 +113,17 @@ def installed_version(major) -> tuple[int, int] | None:
 
 
 def port_on_disk(want: Request, have: Have) -> int:
-    """Return the port that the server runs with: until it restarts, that of its file of before."""
+    """Return the server's current port, which differs from the requested one until a restart."""
     on_disk = have["files"].get(want["conf"]["path"])
     text = (on_disk["text"] if on_disk else None) or ""
-    for line in _postmaster(want):
+    for line in _read_postmaster_port(want):
         return int(line)
     found = re.search(r"^port = (\d+)$", text, re.MULTILINE)
     return int(found[1]) if found else want["port"]
 
 
-def _postmaster(want: Request):
-    """Yield the port of postmaster.pid, its fourth line, where there is one."""
+def _read_postmaster_port(want: Request):
+    """Yield the port from line 4 of postmaster.pid, if the file exists."""
     try:
         with open(f"{want['data_dir']}/postmaster.pid", encoding="utf-8") as file:
             yield file.read().splitlines()[3]
@@ -131,7 +131,7 @@ def _postmaster(want: Request):
         return
 
 
-def _running(connection) -> Running:
+def _inspect_running_server(connection) -> Running:
     rows = citus_sql.rows(
         connection,
         "SELECT name, setting, unit, context, pending_restart, source, sourcefile, "
@@ -148,10 +148,10 @@ def _running(connection) -> Running:
     }
 
 
-def _database(connection, want: Database) -> FoundDatabase:
-    """Return {exists, owner, role, observers}; `role` is what citus/roles.py says of those of the application.
+def _inspect_database(connection, want: Database) -> FoundDatabase:
+    """Return {exists, owner, role, observers}.
 
-    `observers` are roles of programs of ours that read the server's statistics.
+    `role` is the result of roles.determine_state(). `observers` are Cistern's monitoring roles.
     """
     databases = citus_sql.rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
@@ -169,7 +169,7 @@ def _database(connection, want: Database) -> FoundDatabase:
     }
 
 
-def _extensions(connection) -> tuple[dict, str]:
+def _inspect_extensions(connection) -> tuple[dict, str]:
     rows = citus_sql.rows(
         connection,
         "SELECT name, installed_version AS has, default_version AS offers FROM pg_available_extensions "
@@ -180,23 +180,25 @@ def _extensions(connection) -> tuple[dict, str]:
     return found, citus_sql.value(connection, "SELECT citus_version()") if has_citus else ""
 
 
-def _versions(want: Request, have: Have, running: Running, database: FoundDatabase) -> dict[str, tuple[str, str]]:
-    """Return {what: (runs, is installed)} of the server and of Citus; a package that was replaced waits for a restart.
+def _collect_versions(
+    want: Request, have: Have, running: Running, database: FoundDatabase
+) -> dict[str, tuple[str, str]]:
+    """Return {component: (running version, installed version)} for PostgreSQL and Citus.
 
-    In a check run of an upgrade, what is about to be installed counts.
+    In check mode, a pending upgrade counts as installed.
     """
-    coming = {name: upgrade["gets"] for name, upgrade in want["upgrades"].items()}
-    has = release(coming.get(f"postgresql-{want['version']}")) or ".".join(map(str, have["version"] or ()))
-    found = {"postgresql": (running["version"], has)}
+    upgrades = {name: upgrade["gets"] for name, upgrade in want["upgrades"].items()}
+    server_version = release(upgrades.get(f"postgresql-{want['version']}")) or ".".join(map(str, have["version"] or ()))
+    found = {"postgresql": (running["version"], server_version)}
     library = release((database.get("library") or "").removeprefix("Citus "))
     for name, package in have["facts"]["packages"].items():
-        installed = release(coming.get(name, package["version"]))
+        installed = release(upgrades.get(name, package["version"]))
         if library and installed and name.startswith(f"postgresql-{want['version']}-citus"):
             found["citus"] = (library, installed)
     return found
 
 
 def release(version):
-    """Return what of a version says which release it is: 13.2.1.citus-1 is 13.2.1, and 15.20-0+deb12u1 is 15.20."""
+    """Return the upstream part of a package version: 13.2.1 for 13.2.1.citus-1, and 15.20 for 15.20-0+deb12u1."""
     found = re.match(r"(?:\d+:)?(\d+(?:\.\d+)*)", version or "")
     return found[1] if found else ""

@@ -1,4 +1,4 @@
-"""What a module takes of the server of a Citus node."""
+"""Module options that describe a Citus node's server."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION

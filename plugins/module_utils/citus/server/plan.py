@@ -1,26 +1,26 @@
-"""What to do so that the PostgreSQL of a Citus node is what the inventory says: pure, so each decision is a case."""
+"""Plan the steps that make a node's PostgreSQL server match the inventory. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import spelled
 from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
-# What stands in no file of settings, by pg_settings.source: where it comes from, and what to do there.
+# {pg_settings.source: (origin, remedy)} for values that do not come from a configuration file.
 ELSEWHERE = {
-    "command line": ("the command of the server", "take it out of pg_ctl.conf"),
-    "database": ("the database postgres", "ALTER DATABASE postgres RESET {name}"),
-    "user": ("the role postgres", "ALTER ROLE postgres RESET {name}"),
-    "global": ("all roles", "ALTER ROLE ALL RESET {name}"),
+    "command line": ("the server's command line", "remove it from pg_ctl.conf"),
+    "database": ("a setting of database postgres", "ALTER DATABASE postgres RESET {name}"),
+    "user": ("a setting of role postgres", "ALTER ROLE postgres RESET {name}"),
+    "global": ("a setting for all roles", "ALTER ROLE ALL RESET {name}"),
 }
 
 
 def plan(want: Want, have: Have) -> list[Step]:
-    """Return the steps, in order. Empty means that all is as it should be."""
+    """Return the steps in order, or [] if the server matches the inventory. Raises Refused."""
     running = have["running"]
     if running and running["standby"]:
         raise Refused(
-            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby of another server, "
-            "and a node is a primary: promote it, or take the host out of the inventory"
+            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby, but a Citus node must be a "
+            "primary; promote it, or remove the host from the inventory"
         )
     configured = have["configured_data"]
     if have["exists"] and configured and configured["path"] != have["data"]["path"]:
@@ -32,7 +32,7 @@ def plan(want: Want, have: Have) -> list[Step]:
         )
     steps: list[Step] = [] if have["exists"] else [{"do": "create cluster"}]
     if have["tls"]["why"]:
-        # before the settings, which name it: the server looks for it as it reads them
+        # Install the certificate first, because the server opens it when it reads the settings.
         steps.append({"do": "certificate", "why": have["tls"]["why"]})
     steps += [
         {"do": "remove" if file.get("absent") else "write", "path": file["path"]}
@@ -50,57 +50,61 @@ def plan(want: Want, have: Have) -> list[Step]:
 
 
 def restarts(want: Want, have: Have, running: Running) -> list[str]:
-    """Return why a restart is due, each a part of a sentence."""
-    settings, meant = running["settings"], have["meant"]
-    why = []
+    """Return the reasons why the server needs a restart, as short phrases."""
+    settings, new_values = running["settings"], have["meant"]
+    reasons = []
     for name, known in sorted(settings.items()):
-        if not known["pending_restart"] and meant.get(name, known["setting"]) == known["setting"]:
+        if not known["pending_restart"] and new_values.get(name, known["setting"]) == known["setting"]:
             continue
         if known.get("source") == "command line":
-            # a start would say it again; the notes tell of it
+            # A restart would apply the same override. collect_notes() reports it.
             continue
         if name in want["settings"]:
-            why.append(f"{name}: {known['shown']} -> {spelled(want['settings'][name])}")
+            reasons.append(f"{name}: {known['shown']} -> {spelled(want['settings'][name])}")
         else:
-            why.append(f"{name} is no longer {known['shown']}")
-    # packages that were replaced under a running server, by whomever
-    why += [f"{what}: {runs} -> {has}" for what, (runs, has) in have["versions"].items() if runs != has]
-    return why
+            reasons.append(f"{name} is no longer {known['shown']}")
+    # Packages may also have been upgraded outside Cistern.
+    reasons += [
+        f"{component}: {active} -> {installed}"
+        for component, (active, installed) in have["versions"].items()
+        if active != installed
+    ]
+    return reasons
 
 
 def describe(step: Step, want: Want) -> str:
-    """Return a step as the sentence that the operator reads."""
+    """Return the message for a step."""
     name = f"{want['version']}/{want['cluster']}"
-    why = ", ".join(step["why"]) if isinstance(step.get("why"), list) else step.get("why")
-    sentences = {
+    reason = ", ".join(step["why"]) if isinstance(step.get("why"), list) else step.get("why")
+    messages = {
         "create cluster": (
             f"[CITUS_CLUSTER_CREATE] create the database cluster {name} in {want['data_dir']}, with checksums"
         ),
         "write": f"[FILE_WRITE] write {step.get('path')}",
         "remove": f"[FILE_REMOVE] remove {step.get('path')}",
-        "certificate": f"[TLS_INSTALL_CERTIFICATE] take a certificate of the CA: {why}",
+        "certificate": f"[TLS_INSTALL_CERTIFICATE] install a certificate from the CA: {reason}",
         "start": f"[UNIT_START] start {name}",
         "reload": f"[CITUS_RELOAD_CONFIG] reload {name}",
-        "restart": f"[UNIT_RESTART] restart {name}: {why}",
-        "report": f"[CITUS_RESTART_PENDING] waits for a restart of {name}: {why}",
+        "restart": f"[UNIT_RESTART] restart {name}: {reason}",
+        "report": f"[CITUS_RESTART_PENDING] {name} needs a restart: {reason}",
     }
-    return sentences[step["do"]]
+    return messages[step["do"]]
 
 
 def notes(want: Want, have: Have) -> list[str]:
-    """Return what differs and is not ours: settings of the inventory that another file says, too, and later."""
+    """Return a warning for each managed setting that another source overrides."""
     found = []
     settings = have["running"]["settings"] if have["running"] else {}
     for name in sorted(set(want["settings"]) & set(settings)):
         known = settings[name]
-        where, how = known.get("sourcefile"), "take it out there"
+        origin, remedy = known.get("sourcefile"), "remove it from that file"
         if known.get("source") in ELSEWHERE:
-            where, how = ELSEWHERE[known["source"]]
-        elif where and where.endswith("postgresql.auto.conf"):
-            how = "ALTER SYSTEM RESET {name}"
-        if where not in (None, want["conf"]["path"]):
+            origin, remedy = ELSEWHERE[known["source"]]
+        elif origin and origin.endswith("postgresql.auto.conf"):
+            remedy = "ALTER SYSTEM RESET {name}"
+        if origin not in (None, want["conf"]["path"]):
             found.append(
-                f"[CITUS_SETTING_OVERRIDDEN] {name} is {known['shown']} by {where}, not by the inventory: "
-                f"{how.format(name=name)}"
+                f"[CITUS_SETTING_OVERRIDDEN] {name} is {known['shown']} because {origin} overrides the inventory; to "
+                f"fix: {remedy.format(name=name)}"
             )
     return found

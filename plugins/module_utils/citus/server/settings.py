@@ -1,33 +1,33 @@
-"""The PostgreSQL settings of a Citus node: what its machine and its cluster make of them. Pure.
+"""Compute a Citus node's PostgreSQL settings from its hardware and the cluster's size. Pure.
 
-machine  {memory_mb, cores}
-cluster  {version, citus, nodes, clients, address, addresses, port, archive_command, tls: {ca, certificate, key}}
-         version: of the installed server, as (15, 20); nodes: how many there are, the coordinator among them
+`machine` is {memory_mb, cores}.
+`cluster` is {version, citus, nodes, clients, address, addresses, port, archive_command, tls: {ca, certificate, key}}.
+`version` is that of the installed server, such as (15, 20). `nodes` is the node count, including the coordinator.
 """
 
 import re
 
-# Citus' own plugin for splits without blocking has to be allowed by name from these on (CVE-2026-6471, August 2026).
-# An older server does not start with the setting: it does not know it.
+# From these minor versions, Citus's output plugin for non-blocking splits must be listed in output_plugin_libraries
+# (CVE-2026-6471, August 2026). Older servers do not start with that setting.
 PLUGIN_LIST_SINCE = {14: 24, 15: 19, 16: 15, 17: 11, 18: 6}
-# Connections that Citus opens to one node, over all backends of another, where there is room for so many clients.
+# The minimum connection pool between two nodes, and the target total of all pools to one node.
 LEAST_POOL, MOST_INTERNAL = 20, 1000
-# There is room for so many nodes, or twice as many, and so on: one that joins shall not make all others restart.
+# Size settings for this many nodes, doubling as needed, so that adding a node rarely restarts the others.
 LEAST_ROOM = 8
-# For operators, monitoring and the toolkit.
+# Connections for operators, monitoring and Cistern.
 RESERVED = 10
-# Moves of shards that run at once: citus.max_background_task_executors.
+# Concurrent shard moves: citus.max_background_task_executors.
 MOVES = 4
 GB = 1024
 
 
 def settings(machine, cluster):
-    """Return {name: value} in the server's own spelling: the baseline, and what only the toolkit may say."""
+    """Return {name: value} of the baseline and the managed settings, without inventory overrides."""
     return {**baseline(machine, cluster), **computed(cluster)}
 
 
 def computed(cluster):
-    """Return the settings that make a node of a cluster. What the inventory says of them is refused."""
+    """Return the managed settings, which a cluster node requires and the inventory cannot override."""
     tls = cluster["tls"]
     found = {
         "listen_addresses": ", ".join(cluster["addresses"]),
@@ -37,12 +37,12 @@ def computed(cluster):
         "ssl_cert_file": tls["certificate"],
         "ssl_key_file": tls["key"],
         "password_encryption": "scram-sha-256",
-        # shards move by logical replication
+        # Shard moves use logical replication.
         "wal_level": "logical",
         "citus.node_conninfo": (
             f"sslmode=verify-full sslrootcert={tls['ca']} sslcert={tls['certificate']} sslkey={tls['key']}"
         ),
-        # a node that reaches itself shows the same certificate; the default, localhost, is no name of it
+        # A node also verifies its certificate when it connects to itself, and the default, localhost, is not in it.
         "citus.local_hostname": cluster["address"],
     }
     if cluster["archive_command"]:
@@ -53,18 +53,18 @@ def computed(cluster):
 
 
 def allows_plugins(version):
-    """Whether a server of this version, (major, minor), has the list of allowed output plugins."""
+    """Whether a server of version (major, minor) supports output_plugin_libraries."""
     major, minor = version
     return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
 
 
 def baseline(machine, cluster):
-    """Return the settings that the inventory may lay others over."""
+    """Return the default settings, which the inventory may override."""
     return {
         "shared_preload_libraries": "citus",
-        **_memory(machine["memory_mb"], connections(cluster)["max_connections"]),
+        **_compute_memory(machine["memory_mb"], connections(cluster)["max_connections"]),
         **connections(cluster),
-        **_workers(machine["cores"], cluster["nodes"]),
+        **_compute_workers(machine["cores"], cluster["nodes"]),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -78,70 +78,70 @@ def baseline(machine, cluster):
     }
 
 
-def _memory(total, clients):
-    """A quarter for the server's own pages; another one for sorts and hashes, if one client in four has one at once."""
+def _compute_memory(total, clients):
+    """Use a quarter of `total` (MB) for shared buffers, and a quarter for work_mem if one in four clients sorts."""
     return {
-        "shared_buffers": _size(max(128, total // 4)),
-        "effective_cache_size": _size(max(64, total * 3 // 4)),
-        "maintenance_work_mem": _size(min(2 * GB, max(64, total // 16))),
-        # a distributed query is several backends, each of which may sort
-        "work_mem": _size(min(64, max(4, total // 4 // max(1, clients // 4)))),
+        "shared_buffers": _format_megabytes(max(128, total // 4)),
+        "effective_cache_size": _format_megabytes(max(64, total * 3 // 4)),
+        "maintenance_work_mem": _format_megabytes(min(2 * GB, max(64, total // 16))),
+        # A distributed query uses several backends, each of which may sort.
+        "work_mem": _format_megabytes(min(64, max(4, total // 4 // max(1, clients // 4)))),
     }
 
 
 def connections(cluster):
-    """Return the settings of connections, by arithmetic over the number of nodes.
+    """Return the connection limits for the cluster's size.
 
-    Every node may take clients, and each may open a pool of connections to every other one. A node has to have room
-    for its own clients, for the pools of all nodes (it is one of its own), and for operators.
+    Any node can accept clients and open a connection pool to every node. Each node therefore needs connections for its
+    own clients, for the pools of all nodes including itself, and for operators.
     """
     nodes, clients = room(cluster["nodes"]), cluster["clients"]
     pool = max(LEAST_POOL, min(clients, MOST_INTERNAL // nodes))
-    most = clients + nodes * pool + RESERVED
+    max_connections = clients + nodes * pool + RESERVED
     return {
-        "max_connections": most,
+        "max_connections": max_connections,
         "superuser_reserved_connections": RESERVED,
         "citus.max_shared_pool_size": pool,
         "citus.max_client_connections": clients,
-        # one for each transaction that is committed on several nodes
-        "max_prepared_transactions": most,
-        # a query over a table locks every shard of it
+        # Each distributed commit uses a prepared transaction.
+        "max_prepared_transactions": max_connections,
+        # A query locks every shard of its tables.
         "max_locks_per_transaction": 128,
     }
 
 
 def room(nodes):
-    """Return the number of nodes that there is room for."""
+    """Round the node count up to the capacity for which the settings are sized."""
     found = LEAST_ROOM
     while found < nodes:
         found *= 2
     return found
 
 
-def _workers(cores, nodes):
-    """Return the settings of background processes: those of parallel queries, and those of moves of shards."""
+def _compute_workers(cores, nodes):
+    """Return the background worker settings for parallel queries and shard moves."""
     slots = 10 + MOVES * room(nodes)
     return {
         "max_parallel_workers": max(2, cores),
         "max_parallel_workers_per_gather": max(1, min(4, cores // 2)),
         "max_logical_replication_workers": 2 * MOVES + 4,
         "citus.max_background_task_executors": MOVES,
-        # those two, the maintenance daemon of each database, and the executors of moves with their own helpers
+        # Parallel and replication workers, each database's maintenance daemon, and move executors with their helpers.
         "max_worker_processes": max(2, cores) + 2 * MOVES + 4 + 3 * MOVES + 8,
         "max_replication_slots": slots,
         "max_wal_senders": slots,
     }
 
 
-def _size(megabytes):
+def _format_megabytes(megabytes):
     return f"{megabytes}MB"
 
 
-# -- what the inventory lays over them, and the file
+# -- Inventory overrides and file syntax
 
 
 def merged(machine, cluster, layers):
-    """Return all settings; null takes one away. What is computed wins: the check has refused it in a layer."""
+    """Apply the inventory layers to the baseline. None removes a setting; managed settings cannot be overridden."""
     found = baseline(machine, cluster)
     for layer in layers:
         found.update(layer)
@@ -150,12 +150,12 @@ def merged(machine, cluster, layers):
 
 
 def text(values):
-    """Return the lines of a configuration file, one setting a line, sorted, so that a diff is short."""
+    """Render settings in postgresql.conf syntax, sorted by name for stable diffs."""
     return "".join(f"{name} = {quoted(value)}\n" for name, value in sorted(values.items()))
 
 
 def spelled(value):
-    """Return a value of the inventory in the server's spelling."""
+    """Convert an inventory value to PostgreSQL's syntax, without quotes."""
     if isinstance(value, bool):
         return "on" if value else "off"
     if isinstance(value, (list, tuple)):
@@ -164,7 +164,7 @@ def spelled(value):
 
 
 def quoted(value):
-    """Return a value as a configuration file has it: quoted, unless it is a number or a word."""
+    """Format a value for postgresql.conf, in quotes unless it is a number or a single word."""
     text = spelled(value)
     if re.fullmatch(r"-?\d+(\.\d+)?|[a-z_]+", text):
         return text

@@ -1,4 +1,4 @@
-"""New settings, read by the installed server before they replace anything."""
+"""Validate new settings with the installed postgres binary before they are written."""
 
 import contextlib
 import os
@@ -11,18 +11,18 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, folder
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Unusable
 
-# What the server looks into before it could start.
+# Files in the data directory that `postgres -C` reads.
 OF_DATA = ("PG_VERSION", "postgresql.auto.conf", "global/pg_control")
 
 
 def meaning(want: Want, names) -> dict[str, str]:
-    """Return {name: value as pg_settings has it} of the new settings; raise Unusable where the server refuses them.
+    """Return {name: new value in pg_settings format} for `names`. Raise Unusable if the server rejects the settings.
 
-    It loads its libraries too, so that one that does not fit the server is found before a restart.
+    This also loads the preloaded libraries, which detects an incompatible library before a restart.
     """
-    with _candidate(want) as command:
+    with _stage_candidate(want) as command:
         found = {name: _query(command, name) for name in names}
-        # computed at a start: the last thing before the server would begin its work
+        # This value is computed at run time, so querying it runs most of the server's startup.
         _query(command, "shared_memory_size")
         return found
 
@@ -30,13 +30,13 @@ def meaning(want: Want, names) -> dict[str, str]:
 def _query(command, name):
     done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
     if done.returncode:
-        raise Unusable(f"[CITUS_CONFIG_REJECTED] {_reason(done.stderr)}")
+        raise Unusable(f"[CITUS_CONFIG_REJECTED] {_summarize_errors(done.stderr)}")
     return done.stdout.strip()
 
 
 @contextlib.contextmanager
-def _candidate(want: Want):
-    """Yield the command of a server that would run with the new settings, on copies of what it looks into."""
+def _stage_candidate(want: Want):
+    """Yield a postgres command line that uses temporary copies of the new configuration and the control files."""
     work = tempfile.mkdtemp(prefix="cistern-postgres-")
     try:
         shutil.copytree(folder(want), f"{work}/conf")
@@ -44,13 +44,13 @@ def _candidate(want: Want):
         os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "w", encoding="utf-8") as file:
             file.write(want["conf"]["content"] or "")
-        # Citus makes a folder in base/ as it is loaded
+        # Citus creates a directory in base/ when it is loaded.
         for name in ("base", "global"):
             os.makedirs(f"{work}/data/{name}")
         for name in OF_DATA:
             if os.path.exists(f"{want['data_dir']}/{name}"):
                 shutil.copy(f"{want['data_dir']}/{name}", f"{work}/data/{name}")
-        _give(work)
+        _chown_to_postgres(work)
         program = f"/usr/lib/postgresql/{want['version']}/bin/postgres"
         yield [
             *["runuser", "-u", USER, "--", program],
@@ -60,7 +60,7 @@ def _candidate(want: Want):
         shutil.rmtree(work)
 
 
-def _give(work):
+def _chown_to_postgres(work):
     owner = pwd.getpwnam(USER)
     for path, _folders, names in os.walk(work):
         for each in [path, *[f"{path}/{name}" for name in names]]:
@@ -68,8 +68,8 @@ def _give(work):
     os.chmod(f"{work}/data", 0o700)
 
 
-def _reason(output):
-    """Return what the server complains of: its own lines without times, and without what only sums them up."""
+def _summarize_errors(output):
+    """Return the server's error messages without timestamps and summary lines."""
     lines = []
     for line in output.splitlines():
         _time, mark, text = line.rpartition(":  ")

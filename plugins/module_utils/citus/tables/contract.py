@@ -1,4 +1,4 @@
-"""What is wanted of tables, what there is, and what is done about it; a name has its schema."""
+"""Types for the desired state, observed state and steps of table distribution. Table names include the schema."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ class Table(typing.TypedDict):
     shard_count: int | None
 
 
-# As somebody has written it: what is left out is usual.
+# citus_tables as written in the inventory, without defaults.
 Want = dict[str, dict[str, typing.Any]]
 
 
 class Group(typing.TypedDict):
-    """Tables with one head lie together."""
+    """A colocation group. Tables with the same `head` are colocated."""
 
     head: str
     default: bool
@@ -41,10 +41,10 @@ class Found(typing.TypedDict):
     colocation: int | None
     column: str | None
     shards: int | None
-    # a table, or another thing that has a name as one
+    # "table", or "other" for views and foreign tables.
     kind: str
     type: str
-    # one of Citus' own local tables
+    # Whether it is a Citus-managed local table.
     managed: bool
     columns: dict[str, str]
     unique: list[Unique]

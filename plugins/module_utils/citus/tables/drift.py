@@ -1,4 +1,4 @@
-"""Whether tables are distributed as the inventory says. Reads only."""
+"""Compare the distribution of tables with the inventory. Read-only."""
 
 import contextlib
 
@@ -13,14 +13,14 @@ def observe(connection) -> Have:
     have = citus_table_state.observe(connection)
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); "
-            "tables are distributed from the coordinator"
+            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); tables must be distributed on "
+            "the coordinator"
         )
     return have
 
 
 def drift(params):
-    """Return {differs, notes}; what cannot be planned now is reported by phase `change`."""
+    """Return {differs, notes}. Errors count as drift, so that citus_table reports them."""
     try:
         with contextlib.closing(citus_sql.connect({**params, **citus_sql.OBSERVE_TIMEOUT})) as connection:
             have = observe(connection)

@@ -1,178 +1,184 @@
-"""What keys and foreign keys allow when tables are distributed, and the order that they ask for: pure."""
+"""Check unique and foreign keys before tables are distributed, and order the tables by their dependencies. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.client import short
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Key, Table
 
 
 def problems(pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have) -> list[str]:
-    """Return what has to be put right before these tables can become what they should."""
+    """Return the problems with columns and keys that prevent distributing the `pending` tables."""
     found = []
     for name, table in pending.items():
         if table["type"] == "distributed":
-            found += _columns(name, table, tables, groups, have)
+            found += _check_columns(name, table, tables, groups, have)
     if not found:
-        found += [text for key in have["keys"] for text in _foreign(key, pending, tables, groups, have)]
+        found += [text for key in have["keys"] for text in _check_foreign_key(key, pending, tables, groups, have)]
     found += [
-        text for name, table in pending.items() if table["type"] == "distributed" for text in _converted(name, have)
+        text
+        for name, table in pending.items()
+        if table["type"] == "distributed"
+        for text in _check_managed_local(name, have)
     ]
-    circle = _circle(pending, have)
-    if circle and not found:
+    cycle = _find_cycle(pending, have)
+    if cycle and not found:
         found.append(
-            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(short(name) for name in circle)} lead in a circle: "
-            "drop one of them, run, and add it again"
+            f"[CITUS_FK_CYCLE] the foreign keys of {', '.join(short(name) for name in cycle)} form a cycle; drop one "
+            "of them, rerun, and add it back"
         )
     return found
 
 
-def _columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Group], have: Have):
-    has = have["tables"][name]
-    if table["column"] not in has["columns"]:
+def _check_columns(name, table: Table, tables: dict[str, Table], groups: dict[str, Group], have: Have):
+    current = have["tables"][name]
+    if table["column"] not in current["columns"]:
         yield (
-            f"[CITUS_COLUMN_NOT_FOUND] {short(name)} has no column {table['column']}, "
-            f"it has {', '.join(has['columns'])}"
+            f"[CITUS_COLUMN_NOT_FOUND] {short(name)} has no column {table['column']}; its columns are "
+            f"{', '.join(current['columns'])}"
         )
         return
-    for key in has["unique"]:
+    for key in current["unique"]:
         if table["column"] not in key["columns"]:
             kind = "primary key" if key["primary"] else "unique index"
             yield (
                 f"[CITUS_KEY_LACKS_DISTRIBUTION_COLUMN] the {kind} {key['name']} of {short(name)} "
-                f"({', '.join(key['columns'])}) lacks the distribution column: "
-                f"make it ({', '.join([table['column'], *key['columns']])})"
+                f"({', '.join(key['columns'])}) lacks the distribution column; change it to "
+                f"({', '.join([table['column'], *key['columns']])})"
             )
     for other, group in groups.items():
-        beside = have["tables"].get(other)
+        other_table = have["tables"].get(other)
         if other == name:
             return
-        if not beside or group["head"] != groups[name]["head"]:
+        if not other_table or group["head"] != groups[name]["head"]:
             continue
         column = str(tables[other]["column"])
-        kinds = has["columns"][table["column"]], beside["columns"].get(column)
+        kinds = current["columns"][table["column"]], other_table["columns"].get(column)
         if kinds[1] and kinds[0] != kinds[1]:
             yield (
-                f"[CITUS_COLOCATION_TYPE_MISMATCH] {short(name)} cannot lie with {short(other)}: "
-                f"{table['column']} is {kinds[0]} and {column} is {kinds[1]}; both have to be of one type"
+                f"[CITUS_COLOCATION_TYPE_MISMATCH] {short(name)} cannot be colocated with {short(other)}: "
+                f"{table['column']} is {kinds[0]} and {column} is {kinds[1]}, but they must have the same type"
             )
             return
 
 
-def _after(name, tables: dict[str, Table], have: Have):
-    """Return what a table is in the end."""
+def _final_type(name, tables: dict[str, Table], have: Have):
+    """Return the type that a table will have after the run."""
     if name in tables and have["tables"][name]["type"] == "local":
         return tables[name]["type"]
     return have["tables"][name]["type"]
 
 
-def _foreign(key: Key, pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have):
-    """Yield what is wrong with a foreign key that one of these tables has or that points at one."""
+def _check_foreign_key(
+    key: Key, pending: dict[str, Table], tables: dict[str, Table], groups: dict[str, Group], have: Have
+):
+    """Yield the problems of a foreign key from or to a pending table."""
     one, other = key["table"], key["to"]
     if one == other or (one not in pending and other not in pending):
         return
-    was = f"{short(one)} references {short(other)} ({key['name']})"
-    kinds = _after(one, tables, have), _after(other, tables, have)
+    link = f"{short(one)} references {short(other)} ({key['name']})"
+    kinds = _final_type(one, tables, have), _final_type(other, tables, have)
     if kinds == ("distributed", "distributed"):
         if any(groups[name]["default"] for name in (one, other) if name in groups):
             return
         if one in groups and other in groups and groups[one]["head"] != groups[other]["head"]:
             yield (
-                f"[CITUS_FK_NOT_COLOCATED] {was}, and the two are not colocated: write colocate_with: {short(other)}, "
-                "or drop the key"
+                f"[CITUS_FK_NOT_COLOCATED] {link}, but they are not colocated; set colocate_with: {short(other)}, or "
+                "drop the key"
             )
-        elif not _matches(key, tables, have):
+        elif not _has_distribution_columns(key, tables, have):
             yield (
-                f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] {was} without its distribution column: "
-                "both distribution columns have to be in the key"
+                f"[CITUS_FK_LACKS_DISTRIBUTION_COLUMN] {link} without its distribution column; the key must include "
+                "the distribution columns of both tables"
             )
     elif kinds[0] == "distributed" and kinds[1] == "local":
-        yield f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {was}, which stays local: make it a reference table, or drop the key"
+        yield f"[CITUS_FK_DISTRIBUTED_TO_LOCAL] {link}, which stays local; make it a reference table, or drop the key"
     elif kinds[1] == "distributed":
         yield (
-            f"[CITUS_FK_TO_DISTRIBUTED] {was}, and a {kinds[0]} table cannot reference a distributed one: "
+            f"[CITUS_FK_TO_DISTRIBUTED] {link}, but a {kinds[0]} table cannot reference a distributed table; "
             "distribute it too, or drop the key"
         )
     elif kinds == ("reference", "local"):
-        yield f"[CITUS_FK_REFERENCE_TO_LOCAL] {was}, which stays local: make it a reference table too, or drop the key"
+        yield f"[CITUS_FK_REFERENCE_TO_LOCAL] {link}, which stays local; make it a reference table too, or drop the key"
     elif (
         kinds == ("local", "reference")
         and other in pending
-        and _graph(other, have) & {name for name, table in pending.items() if table["type"] == "distributed"}
+        and _find_linked_tables(other, have)
+        & {name for name, table in pending.items() if table["type"] == "distributed"}
     ):
         yield (
-            f"[CITUS_FK_LOCAL_TO_REFERENCE] {was} and stays local, "
-            "while others of its foreign keys' tables are distributed: drop the key, run, and add it again"
+            f"[CITUS_FK_LOCAL_TO_REFERENCE] {link} and stays local, while other tables linked by foreign keys are "
+            "being distributed; drop the key, rerun, and add it back"
         )
 
 
 def literal(text):
-    """Return a text as SQL has it, in a statement that is offered to be pasted."""
+    """Quote a string as an SQL literal, for statements suggested in messages."""
     return "'" + text.replace("'", "''") + "'"
 
 
 def as_argument(name, have: Have):
-    """Return a table as an argument of a function: its name as the server quotes it, in a text."""
+    """Return a table's quoted name as an SQL literal, for use as a regclass argument."""
     return literal(have["tables"][name]["quoted"])
 
 
-def _matches(key: Key, tables: dict[str, Table], have: Have):
+def _has_distribution_columns(key: Key, tables: dict[str, Table], have: Have):
     def column(name):
         return tables[name]["column"] if name in tables else have["tables"][name]["column"]
 
     return (column(key["table"]), column(key["to"])) in zip(key["columns"], key["to_columns"])
 
 
-def _converted(name, have: Have):
-    """Citus makes a table one of its own local ones when a foreign key leads from it to a reference table."""
-    if have["tables"][name]["managed"] and _graph(name, have) != {name}:
+def _check_managed_local(name, have: Have):
+    """Yield an error for a Citus-managed local table. A foreign key to a reference table converts a table to one."""
+    if have["tables"][name]["managed"] and _find_linked_tables(name, have) != {name}:
         yield (
-            f"[CITUS_TABLE_IS_MANAGED_LOCAL] Citus keeps {short(name)} as one of its local tables, for a foreign key: "
-            f"SELECT undistribute_table({as_argument(name, have)}, cascade_via_foreign_keys := true), then run again"
+            f"[CITUS_TABLE_IS_MANAGED_LOCAL] {short(name)} is a Citus-managed local table because of a foreign key; "
+            f"run SELECT undistribute_table({as_argument(name, have)}, cascade_via_foreign_keys := true), then rerun"
         )
 
 
-def _graph(name, have: Have):
-    """Return every table that foreign keys lead to from a table, in either direction."""
-    found, ends = {name}, [name]
-    while ends:
-        table = ends.pop()
-        near = {key["to"] for key in have["keys"] if key["table"] == table}
-        near |= {key["table"] for key in have["keys"] if key["to"] == table}
-        ends += near - found
-        found |= near
+def _find_linked_tables(name, have: Have):
+    """Return all tables connected to a table by foreign keys in either direction, including itself."""
+    found, queue = {name}, [name]
+    while queue:
+        table = queue.pop()
+        neighbours = {key["to"] for key in have["keys"] if key["table"] == table}
+        neighbours |= {key["table"] for key in have["keys"] if key["to"] == table}
+        queue += neighbours - found
+        found |= neighbours
     return found
 
 
 def settings(name, pending: dict[str, Table], have: Have) -> dict[str, str]:
-    """Return the settings under which the foreign keys of a table let it be distributed."""
-    near = [key["table"] for key in have["keys"] if key["to"] == name and key["table"] not in pending]
-    stays = any(have["tables"][each]["type"] == "local" for each in near)
+    """Return the session settings needed to distribute a table with its foreign keys."""
+    referencing = [key["table"] for key in have["keys"] if key["to"] == name and key["table"] not in pending]
+    has_local_referrer = any(have["tables"][each]["type"] == "local" for each in referencing)
     return {
-        # On, Citus takes every table that a foreign key leads to as a local one of its own. That keeps the key of one
-        # that stays local, and keeps one that is to be distributed from it.
-        "citus.enable_local_reference_table_foreign_keys": "on" if stays else "off",
-        # What a reference table's key leads to is reached over one connection a node, so that it sees the rows.
-        "citus.multi_shard_modify_mode": "parallel" if _graph(name, have) == {name} else "sequential",
+        # When on, Citus converts linked tables to managed local tables. That preserves the key of a table that stays
+        # local, but prevents distributing the others.
+        "citus.enable_local_reference_table_foreign_keys": "on" if has_local_referrer else "off",
+        # Linked tables must share one connection per node to see a reference table's uncommitted rows.
+        "citus.multi_shard_modify_mode": "parallel" if _find_linked_tables(name, have) == {name} else "sequential",
     }
 
 
-def _needs(name, pending: dict[str, Table], have: Have):
-    """Return which of these tables come before a table."""
+def _find_dependencies(name, pending: dict[str, Table], have: Have):
+    """Return the pending tables that a table references, which must be distributed first."""
     needs = {key["to"] for key in have["keys"] if key["table"] == name}
     return (needs & set(pending)) - {name}
 
 
 def order(pending: dict[str, Table], have: Have) -> list[str]:
-    """Return the tables in an order that works: reference tables first, then as they are written."""
+    """Return the tables in dependency order, otherwise reference tables first. Tables in a cycle are omitted."""
     done: list = []
-    left = sorted(pending, key=lambda name: pending[name]["type"] != "reference")
-    while left:
-        ready = [name for name in left if not _needs(name, pending, have) - set(done)]
+    remaining = sorted(pending, key=lambda name: pending[name]["type"] != "reference")
+    while remaining:
+        ready = [name for name in remaining if not _find_dependencies(name, pending, have) - set(done)]
         if not ready:
             break
         done.append(ready[0])
-        left.remove(ready[0])
+        remaining.remove(ready[0])
     return done
 
 
-def _circle(pending: dict[str, Table], have: Have):
+def _find_cycle(pending: dict[str, Table], have: Have):
     done = order(pending, have)
     return [name for name in pending if name not in done]

@@ -1,11 +1,11 @@
-"""What the tables of a database are: columns, keys, foreign keys, and how Citus distributes them. Reads only."""
+"""Inspect a database's tables: columns, keys, foreign keys and distribution. Read-only."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Found, Have, Key, Unique
 
-# Without the views citus_tables and citus_shards: they ask every node for sizes, and fail with it.
-# The number of shards is what was asked for: a tenant that was isolated, or a shard that was split, makes more.
+# Avoid the views citus_tables and citus_shards, which query every node and fail if one is down. `shards` is the
+# configured count; tenant isolation and shard splits increase the actual count.
 _TABLES = f"""
 SELECT n.nspname || '.' || c.relname AS name, c.oid::bigint, pg_catalog.format('%I.%I', n.nspname, c.relname) AS quoted,
     c.relkind::text, pg_catalog.pg_relation_size(c.oid) AS bytes,
@@ -77,14 +77,14 @@ def _table(row) -> Found:
         "column": row["column"],
         "shards": row["shards"],
         "kind": "table" if row["relkind"] in ("r", "p") else "other",
-        "type": _type(row),
+        "type": _classify_table(row),
         "managed": row["partmethod"] == "n" and row["repmodel"] != "t" and row["colocation"] == 0,
         "columns": {},
         "unique": [],
     }
 
 
-def _type(row):
+def _classify_table(row):
     if row["partmethod"] is None:
         return "local"
     if row["partmethod"] != "n":

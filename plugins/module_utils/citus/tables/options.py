@@ -1,4 +1,4 @@
-"""What a module takes of tables."""
+"""Module options that describe tables."""
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
 

@@ -1,4 +1,4 @@
-"""What is wrong with citus_tables as it is written: pure, for the check of an inventory and for the module itself."""
+"""Validate citus_tables, for both inventory validation and the citus_table module. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of, text_of
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import did_you_mean
@@ -8,48 +8,51 @@ TYPES = ("distributed", "reference", "local")
 
 
 def full(name):
-    """Return a name with its schema."""
+    """Return a schema-qualified table name. The default schema is `public`."""
     return name if "." in str(name) else f"public.{name}"
 
 
 def problems(tables):
-    """Yield a sentence for each mistake."""
+    """Yield a message for each error in citus_tables."""
     names = [full(name) for name in tables]
     for name, spec in tables.items():
-        for text in _problems(spec, names):
+        for text in _validate_table(spec, names):
             yield f"[{code_of(text)}] {name} {text_of(text)}"
     for name in tables:
         if name != full(name) and full(name) in tables:
             yield (
-                f"[CITUS_TABLE_DUPLICATE] {full(name)} is written twice, with its schema and without; "
-                "take one of the two out"
+                f"[CITUS_TABLE_DUPLICATE] {full(name)} is declared both with and without its schema; remove one entry"
             )
 
 
-def _problems(spec, names):
+def _validate_table(spec, names):
     if not isinstance(spec, dict):
         yield f"[VAR_WRONG_TYPE] must be a mapping with a type, not {spec!r}"
         return
-    yield from (f"[VAR_UNKNOWN_KEY] has no key '{key}'{did_you_mean(key, KEYS)}" for key in spec if key not in KEYS)
+    yield from (
+        f"[VAR_UNKNOWN_KEY] has an unknown key '{key}'{did_you_mean(key, KEYS)}" for key in spec if key not in KEYS
+    )
     kind = spec.get("type", "distributed")
     if kind not in TYPES:
-        yield f"[VAR_INVALID_CHOICE] has the type {kind!r}; write {' or '.join(TYPES)}"
+        yield f"[VAR_INVALID_CHOICE] has an invalid type {kind!r}; use {' or '.join(TYPES)}"
         return
     if kind != "distributed":
         for key in ("column", "colocate_with", "shard_count"):
             if spec.get(key) is not None:
                 yield (
-                    f"[CITUS_TABLE_OPTION_NOT_APPLICABLE] is {kind} and has no {key}; take it out, or write type: "
-                    "distributed"
+                    f"[CITUS_TABLE_OPTION_NOT_APPLICABLE] is a {kind} table, so {key} does not apply; remove it, or "
+                    "set type: distributed"
                 )
         return
     if not isinstance(spec.get("column"), str):
-        yield "[CITUS_DISTRIBUTION_COLUMN_REQUIRED] has no column; write the one that its rows are distributed by"
+        yield "[CITUS_DISTRIBUTION_COLUMN_REQUIRED] has no distribution column; set column"
     count = spec.get("shard_count")
     if count is not None and (isinstance(count, bool) or not isinstance(count, int) or not 1 <= count <= 64000):
-        yield f"[CITUS_SHARD_COUNT_INVALID] has the shard_count {count!r}; write a whole number from 1 on"
+        yield f"[CITUS_SHARD_COUNT_INVALID] has an invalid shard_count {count!r}; use an integer from 1 to 64000"
     group = spec.get("colocate_with")
     if group is not None and not isinstance(group, str):
-        yield f"[VAR_WRONG_TYPE] has colocate_with {group!r}; write the name of a table or of a group of tables"
+        yield f"[VAR_WRONG_TYPE] has an invalid colocate_with {group!r}; use the name of a table or colocation group"
     if count is not None and isinstance(group, str) and full(group) in names:
-        yield f"[CITUS_SHARD_COUNT_INHERITED] takes its shard_count from {group}; take one of the two out"
+        yield (
+            f"[CITUS_SHARD_COUNT_INHERITED] inherits its shard_count from {group}; remove shard_count or colocate_with"
+        )

@@ -1,6 +1,6 @@
 ---
-# Names of the settings of Citus and its columnar storage: PostgreSQL knows its own names and refuses others, but takes any name
-# with a dot. `since` is the series of Citus that brought one, `until` the first that no longer has it.
+# Setting names of Citus and its columnar storage. PostgreSQL rejects unknown settings, but accepts any name that contains a dot.
+# `since` is the Citus series that added a setting, and `until` the first series without it.
 # From the sources of 12.1, 13.0, 13.1, 13.2 and 14.0 (src/backend/distributed/shared_library_init.c, src/backend/columnar).
 __citus_settings:
   citus.all_modifications_commutative: {}
