@@ -1,8 +1,7 @@
 ---
-# What each variable means is said in meta/argument_specs.yml, the one reference; here are the values alone.
-# citus_password has no default: the inventory must say it.
+# The variables are documented in meta/argument_specs.yml. citus_password is required and has no default.
 
-# -- what is installed, and where it comes from; PostgreSQL has its own name, since it is not Citus' alone
+# Versions and package sources. The postgresql_ variables have no role prefix because they are not specific to Citus.
 postgresql_version: '17'  # noqa: var-naming[no-role-prefix]
 postgresql_package_source: pgdg  # noqa: var-naming[no-role-prefix]
 postgresql_apt_repository: {}  # noqa: var-naming[no-role-prefix]
@@ -11,7 +10,7 @@ citus_package: postgresql-{postgresql}-citus-{citus}
 citus_apt_repository: {}
 citus_package_hold: true
 
-# -- the node
+# Node
 citus_cluster: citus
 citus_address: "{{ ansible_host | default(inventory_hostname) }}"
 citus_port: 5432
@@ -19,30 +18,30 @@ citus_bind: "{{ ['127.0.0.1', citus_address] }}"
 citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_cluster }}"
 citus_node_state: present
 
-# -- the database, and who connects
+# Database and client access
 citus_database: chat
 citus_role: chat_app
 citus_clients: []
 citus_client_connections: 100
 citus_hba: []
 
-# -- what is distributed
+# Table distribution
 citus_tables: {}
 citus_rebalance: false
 citus_move_seconds: 3600
 
-# -- its backups; none
+# Backups, disabled by default
 citus_backup: {}
 
-# -- settings in PostgreSQL's own spelling: environment, group, host
+# PostgreSQL settings for the environment, a group and a host, in increasing precedence
 citus_config: {}
 citus_group_config: {}
 citus_host_config: {}
 
-# -- how a change is made
+# Restarts
 citus_restart_policy: rolling
 
-# -- certificates of the nodes
+# Node certificates
 citus_ca_dir: "{{ inventory_dir | default(playbook_dir, true) | cistern.core.default_ca_dir('citus') }}"
 citus_ca_certificate: ''
 citus_ca_key: ''

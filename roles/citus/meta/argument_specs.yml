@@ -1,31 +1,31 @@
 ---
-# The one reference of the role's variables; docs/reference/citus.md is generated from it (`make docs`).
+# The reference for the role's variables. `make docs` generates docs/reference/citus.md from it.
 argument_specs:
   main:
     short_description: One node of a Citus cluster on an Ubuntu or Debian host
     description:
-      - Installs PostgreSQL and Citus, makes a database cluster of its own, and joins it to the nodes of the inventory.
-      - The group C(citus_coordinator) has one host, the group C(citus_worker) any number. Nodes talk to each other over TLS
-        with certificates of a CA of their own, and without passwords.
+      - Installs PostgreSQL and Citus, creates a dedicated database cluster, and joins it to the other nodes in the inventory.
+      - The group C(citus_coordinator) has exactly one host, and the group C(citus_worker) any number. Nodes authenticate to each other with mutual
+        TLS (mTLS), using certificates from a dedicated CA instead of passwords.
     options:
       postgresql_version:
-        description: Major version of PostgreSQL. The check knows which versions a Citus takes.
+        description: Major version of PostgreSQL. Validation rejects a version that O(citus_version) does not support.
         type: str
         default: '17'
       postgresql_package_source:
         description:
-          - Where PostgreSQL comes from. V(pgdg) takes apt.postgresql.org, V(distribution) the host's own archive,
-            V(repository) takes O(postgresql_apt_repository).
+          - Source of the PostgreSQL packages. V(pgdg) uses apt.postgresql.org, V(distribution) the distribution's own archive, and V(repository) uses
+            O(postgresql_apt_repository).
         type: str
         choices: [pgdg, distribution, repository]
         default: pgdg
       postgresql_apt_repository:
-        description: An APT repository of PostgreSQL, such as a mirror. Used with O(postgresql_package_source=repository).
+        description: A custom APT repository for PostgreSQL, such as a mirror. Used with O(postgresql_package_source=repository).
         type: dict
         default: {}
         options: &repository
           uri:
-            description: Address of the repository, as in the C(URIs) field of a deb822 source.
+            description: URL of the repository, as in the C(URIs) field of a deb822 source.
             type: str
           suite:
             description: Suite, usually the distribution's code name.
@@ -35,35 +35,35 @@ argument_specs:
             type: list
             elements: str
           key:
-            description: Signing key, a file on the controller or an https address.
+            description: Signing key, as a path on the controller or an HTTPS URL.
             type: str
       citus_version:
         description:
-          - Version of Citus. A series such as V(13.2) takes its newest release on the first day, V(13.2.1) exactly that one.
-          - An installed version is changed by C(playbooks/citus_upgrade.yml) alone.
+          - Version of Citus. A series such as V(13.2) installs its newest release, and V(13.2.1) installs exactly that release.
+          - Only C(playbooks/citus_upgrade.yml) changes an installed version.
         type: str
         default: '13.2'
       citus_package:
-        description: Name of the package, where C({postgresql}) and C({citus}) stand for the major version and the series.
+        description: Name of the Citus package. C({postgresql}) is replaced by the PostgreSQL major version, and C({citus}) by the Citus series.
         type: str
         default: postgresql-{postgresql}-citus-{citus}
       citus_apt_repository:
-        description: An APT repository of Citus, such as a mirror or an air-gapped copy. Empty is repos.citusdata.com.
+        description: A custom APT repository for Citus, such as a mirror or an air-gapped copy. If empty, repos.citusdata.com is used.
         type: dict
         default: {}
         options: *repository
       citus_package_hold:
         description:
-          - Keeps PostgreSQL and Citus from being upgraded outside of C(playbooks/citus_upgrade.yml), and C(needrestart) from restarting
-            a node after the upgrade of a library.
+          - Whether to hold the PostgreSQL and Citus packages, so that only C(playbooks/citus_upgrade.yml) upgrades them. It also prevents
+            C(needrestart) from restarting a node after a library upgrade.
         type: bool
         default: true
       citus_cluster:
-        description: Name of the database cluster, as in C(pg_lsclusters). Another one than the package's own, C(main).
+        description: Name of the PostgreSQL database cluster, as shown by C(pg_lsclusters). It cannot be C(main), the package's default cluster.
         type: str
         default: citus
       citus_address:
-        description: Address at which nodes and the application reach this one. It stands in its certificate.
+        description: Address at which other nodes and the application reach this node. It is included in the node's certificate.
         type: str
         default: ansible_host
       citus_port:
@@ -76,149 +76,152 @@ argument_specs:
         elements: str
         default: 127.0.0.1 and citus_address
       citus_data_dir:
-        description: Folder of the data.
+        description: PostgreSQL data directory.
         type: path
-        default: /var/lib/postgresql, then postgresql_version and citus_cluster
+        default: /var/lib/postgresql/<postgresql_version>/<citus_cluster>
       citus_node_state:
         description:
-          - Whether a worker belongs to the cluster. One that is V(absent) is drained, removed, and its server stopped.
+          - Whether a worker belongs to the cluster. An V(absent) worker is drained, removed from the cluster and stopped.
         type: str
         choices: [present, absent]
         default: present
       citus_database:
-        description: The database.
+        description: Name of the application's database.
         type: str
         default: chat
       citus_role:
-        description: The role of the application. It owns the database.
+        description: The application's database user (PostgreSQL login role). It owns the database.
         type: str
         default: chat_app
       citus_password:
-        description: Password of the application's role. At least 16 characters, any of them; keep it in Ansible Vault.
+        description: Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
         type: str
         required: true
       citus_clients:
-        description: Networks from which the application connects, over TLS with its password. None may without one.
+        description:
+          - Networks, in CIDR notation, from which the application may connect with TLS and its password. If empty, it cannot connect over the
+            network.
         type: list
         elements: str
         default: []
       citus_client_connections:
-        description: Connections that the application may open to one node.
+        description: Maximum number of application connections per node.
         type: int
         default: 100
       citus_hba:
         description:
-          - More rules of C(pg_hba.conf), after those of the nodes and before those of the application, in this order.
+          - Additional C(pg_hba.conf) rules. They are written in this order, after the rules for nodes and before those for the application.
         type: list
         elements: dict
         default: []
         options:
-          type: {description: Kind of connection., type: str, choices: [local, host, hostssl], default: hostssl}
+          type: {description: Connection type., type: str, choices: [local, host, hostssl], default: hostssl}
           database: {description: "Database, or V(all).", type: str, default: all}
           user: {description: "Role, or V(all).", type: str, required: true}
-          address: {description: "Network, such as V(192.0.2.0/24). Not for V(local).", type: str}
-          method: {description: Method., type: str, choices: [scram-sha-256, cert, peer, reject], default: scram-sha-256}
-          options: {description: "Options of the method, such as V(map=operators).", type: str}
+          address: {description: "Client network, such as V(192.0.2.0/24). Not allowed for V(local).", type: str}
+          method: {description: Authentication method., type: str, choices: [scram-sha-256, cert, peer, reject], default: scram-sha-256}
+          options: {description: "Authentication options, such as V(map=operators).", type: str}
       citus_tables:
         description:
-          - What becomes of each table, by its name, such as C(messages) or C(schema.messages).
-          - C(type) is C(distributed), which is meant where none is written, C(reference) or C(local).
-          - A distributed one has the C(column) that its rows are distributed by, and may have a C(shard_count) and
-            C(colocate_with), the name of a table or a word of your own that several tables have in common.
-          - One that does not exist yet is reported; the run after the application's migration takes it up.
+          - How to distribute each table. The keys are table names, such as C(messages) or C(schema.messages).
+          - C(type) is C(distributed) (the default), C(reference) or C(local).
+          - A distributed table requires its distribution C(column), and accepts C(shard_count) and C(colocate_with). C(colocate_with) is a table
+            name, or a group name of your choice that several tables share.
+          - A table that does not exist yet is reported. Rerun the playbook after the application's migration has created it.
         type: dict
         default: {}
       citus_rebalance:
-        description: Whether shards are moved to a worker that joins. Otherwise it gets those of new tables only.
+        description: Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
         type: bool
         default: false
       citus_move_seconds:
-        description: How long a run waits for moves of shards before it stops them and says so.
+        description: Timeout for shard moves in seconds. When it expires, the moves are cancelled and the run fails.
         type: int
         default: 3600
       citus_backup:
         description:
-          - Backups of all nodes by pgBackRest, to one moment of the cluster. Empty is none.
-          - Write it into C(group_vars/citus). A first one, or none any more, restarts the nodes one after the other.
+          - Backups of all nodes with pgBackRest, with consistent cluster-wide restore points. If empty, backups are disabled.
+          - Set it in C(group_vars/citus). Enabling or disabling backups causes a rolling restart.
         type: dict
         default: {}
         options:
           repository:
             description:
-              - Where they go, by the options of pgBackRest without C(repo1-) in front, such as C(type), C(s3-bucket),
-                C(s3-endpoint), C(s3-region), C(s3-key), C(s3-key-secret), C(path). V(type) is V(s3), V(azure), V(gcs), V(sftp) or V(posix).
+              - Where backups are stored, as pgBackRest options without the C(repo1-) prefix, such as C(type), C(s3-bucket), C(s3-endpoint),
+                C(s3-region), C(s3-key), C(s3-key-secret) and C(path). C(type) is V(s3), V(azure), V(gcs), V(sftp) or V(posix).
             type: dict
           password:
-            description: Password of the repository, without which no backup can be read; keep it in Ansible Vault and elsewhere.
+            description:
+              - Encryption password of the repository. Backups cannot be restored without it, so keep it in Ansible Vault and in a second place.
             type: str
           ssh_key:
-            description: The private key for C(sftp), as text.
+            description: Content of the SSH private key for an C(sftp) repository.
             type: str
             default: ''
           known_hosts:
-            description: The public keys of the server of C(sftp), as lines of C(known_hosts).
+            description: Host keys of the C(sftp) server, in C(known_hosts) format.
             type: str
             default: ''
           full:
-            description: When a full backup is taken, as C(OnCalendar) of systemd.
+            description: Schedule of full backups, as a systemd C(OnCalendar) expression.
             type: str
             default: weekly
           differential:
-            description: When what has changed since the last full one is taken.
+            description: Schedule of differential backups, which contain the changes since the last full backup.
             type: str
             default: daily
           restore_point:
-            description: When all nodes get a moment in common, which they can be restored to.
+            description: Schedule of restore points. The cluster can be restored only to a restore point.
             type: str
             default: hourly
           verify:
-            description: When each node restores its newest backup beside its data, and counts it. Empty is never.
+            description:
+              - Schedule of test restores, in which each node restores its newest backup to a separate directory and counts the rows. If empty, they
+                are disabled.
             type: str
             default: weekly
           keep:
-            description: How many are kept, with the WAL that leads on from them.
+            description: Number of backups to retain, together with the WAL written since.
             type: dict
             default: {full: 4}
             options:
-              full: {description: Full backups., type: int}
-              differential: {description: Differential ones., type: int}
+              full: {description: Number of full backups., type: int}
+              differential: {description: Number of differential backups., type: int}
           pause_workers:
             description:
-              - Whether transactions that were begun at a worker wait while a restore point is made, too. Without it, one of them may
-                lie half on either side of the point. Citus 14.0 has them wait by itself.
+              - Whether to also block commits of distributed transactions that started on a worker while a restore point is created. Otherwise, a
+                restore may contain only part of such a transaction. Citus 14.0 and later do this automatically.
             type: bool
             default: false
           options:
-            description: More options of pgBackRest, such as C(process-max) and C(compress-type).
+            description: Additional pgBackRest options, such as C(process-max) and C(compress-type).
             type: dict
       citus_config:
-        description: Settings of the whole environment, in PostgreSQL's own spelling, laid over the baseline.
+        description: PostgreSQL settings for the whole environment, in C(postgresql.conf) syntax. They override the computed defaults.
         type: dict
         default: {}
       citus_group_config:
-        description: Settings of a group, such as C(citus_worker), laid over O(citus_config).
+        description: PostgreSQL settings for a group, such as C(citus_worker). They override O(citus_config).
         type: dict
         default: {}
       citus_host_config:
-        description: Settings of a single host, laid over O(citus_group_config).
+        description: PostgreSQL settings for a single host. They override O(citus_group_config).
         type: dict
         default: {}
       citus_restart_policy:
         description:
-          - What happens when a change needs a restart. V(rolling) restarts, the workers first and one at a time,
-            V(report) lists what waits for a restart.
+          - What to do when a change needs a restart. V(rolling) restarts one node at a time, workers first. V(report) only lists the pending changes.
         type: str
         choices: [rolling, report]
         default: rolling
       citus_ca_dir:
         description:
-          - Folder on the controller with the CA of the nodes, C(ca.crt) and C(ca.key). It is made where it is missing; put
-            your own there before the first run to use it. Other certificates in C(trusted/) are trusted too, and C(issued/) has
-            those of nodes that somebody else has issued.
-          - Keep it where all who run this inventory reach it, and nobody else.
+          - Directory on the controller that holds the cluster's CA, C(ca.crt) and C(ca.key). A CA is created if there is none; to use your own, put
+            it there before the first run. Certificates in C(trusted/) are also trusted, and C(issued/) holds externally issued node certificates.
+          - Everyone who runs this inventory needs access to it. Nobody else should have access.
           - A CA at the previous default, C(pki/citus), remains in use.
         type: path
-        default: .cistern-pki/citus below the folder of the inventory
+        default: .cistern-pki/citus below inventory_dir
       citus_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
@@ -232,128 +235,127 @@ argument_specs:
         type: str
         default: ''
       citus_ca_passphrase:
-        description: Passphrase of C(ca.key) or O(citus_ca_key). Empty is none.
+        description: Passphrase of C(ca.key) or O(citus_ca_key). Leave it empty for an unencrypted key.
         type: str
         default: ''
       citus_certificate_names:
-        description: More names or addresses of a node, under which clients that verify its certificate connect.
+        description: Additional DNS names or IP addresses for the node's certificate, for clients that verify the host name.
         type: list
         elements: str
         default: []
       citus_certificate_days:
-        description: How long a node's certificate is valid. A run makes a new one 30 days before it ends.
+        description: Validity of a node's certificate in days. A run renews it within 30 days of its expiry.
         type: int
         default: 397
   backup_now:
-    short_description: A backup at once
+    short_description: Take a backup now
     description:
-      - Backs up every node, one after the other, and makes a restore point.
+      - Backs up the nodes one at a time, then creates a restore point.
       - Used by C(playbooks/citus_backup.yml).
     options:
       citus_backup_now:
-        description: The database of the cluster. It confirms what is backed up; there is no default.
+        description: Name of the cluster's database, required as confirmation of the target.
         type: str
         required: true
       citus_backup_full:
-        description: Whether the backups are full ones.
+        description: Whether to take full backups instead of differential ones.
         type: bool
         default: false
       citus_backup_point:
-        description: Name of the restore point, such as V(before-migration). Empty is one with the time.
+        description: Name of the restore point, such as V(before-migration). If empty, the name is derived from the current time.
         type: str
         default: ''
   restore:
-    short_description: Restore the cluster to one moment
+    short_description: Restore the cluster to a restore point
     description:
-      - Restores every node beside its data, counts it there, and then has all of them go on with it at once. The data of before stays.
+      - Restores and verifies every node's data in a separate directory, then switches all nodes to it together. The previous data is kept.
       - Used by C(playbooks/citus_restore.yml).
     options:
       citus_restore:
-        description: The database of the cluster. It confirms what is restored; there is no default.
+        description: Name of the cluster's database, required as confirmation of the target.
         type: str
         required: true
       citus_restore_to:
         description:
-          - V(latest), the name of a restore point, or a time in UTC such as V(2026-12-18 20:15), which means the last one up to it.
-          - V(former) brings back the data that the last restore has replaced. Empty lists what there is.
+          - V(latest), the name of a restore point, or a UTC time such as V(2026-12-18 20:15), which selects the last restore point up to that time.
+          - V(former) brings back the data that the last restore replaced. If empty, the restore points are listed and nothing is restored.
         type: str
         default: ''
       citus_restore_backup:
-        description: The C(citus_backup) of another environment, whose backup it is.
+        description: The C(citus_backup) value of another environment, to restore from that environment's repository.
         type: dict
         default: {}
       citus_restore_source:
-        description: The coordinator there, where the repository has several clusters.
+        description: Host name of the source cluster's coordinator. Needed if the repository contains several clusters.
         type: str
         default: ''
   rebalance:
-    short_description: Move shards until they are even
+    short_description: Rebalance the shards
     description:
-      - Used by C(playbooks/citus_rebalance.yml). With C(--check) it tells the moves and makes none.
+      - Used by C(playbooks/citus_rebalance.yml). With C(--check), it only lists the planned moves.
     options:
       citus_rebalance_stop:
-        description: Ends the moves that are under way instead.
+        description: Whether to cancel the running rebalance instead of starting one.
         type: bool
         default: false
       citus_rebalance_strategy:
-        description: Strategy of the server, such as V(by_disk_size) or V(by_shard_count). Empty is its default.
+        description: Citus rebalance strategy, such as V(by_disk_size) or V(by_shard_count). If empty, the server's default is used.
         type: str
         default: ''
   upgrade:
-    short_description: Bring PostgreSQL and Citus to another version together
+    short_description: Upgrade Citus and the PostgreSQL minor version
     description:
-      - Workers first, one at a time, then the coordinator; each is restarted only after the new libraries were loaded for
-        a try. Then the extensions of all nodes, and at the end their versions are compared.
-      - Used by C(playbooks/citus_upgrade.yml). The version is O(cistern.core.citus#role:main:citus_version); of PostgreSQL the newest minor is taken.
+      - Upgrades the workers one at a time, then the coordinator. Each node restarts only after a test load of the new libraries. Finally, updates the
+        extensions and checks that all nodes have the same versions.
+      - Used by C(playbooks/citus_upgrade.yml). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
     options:
       citus_upgrade:
-        description: The database whose cluster is upgraded. It confirms what is upgraded; there is no default.
+        description: Name of the cluster's database, required as confirmation of the target.
         type: str
         required: true
   remove:
-    short_description: Take a worker out of the cluster, or the whole cluster away
+    short_description: Remove a worker or the whole cluster
     description:
-      - Empties a worker, removes it, and stops its server. Its data stays unless O(citus_remove_data) is true.
+      - Drains a worker, removes it from the cluster and stops its server. Its data is kept unless O(citus_remove_data) is true.
       - Used by C(playbooks/citus_remove.yml).
     options:
       citus_remove:
         description:
-          - The inventory host of the worker, or the database, which is the whole cluster. It confirms what is removed; there
-            is no default.
+          - The worker's inventory host name, or the database name to remove the whole cluster. Required as confirmation of the target.
         type: str
         required: true
       citus_remove_data:
-        description: Whether the data is deleted too.
+        description: Whether to also delete the data.
         type: bool
         default: false
   rotate:
-    short_description: Another password for the application
+    short_description: Start a rotation of the application's password
     description:
-      - A second role of the application gets it, beside the one that has the old one.
+      - Sets the new password on the application's unused second role. The old password remains valid.
       - Used by C(playbooks/citus_rotate.yml).
     options:
       citus_rotate:
-        description: The database of the cluster, whose C(citus_password) is the new one. It confirms what is changed; there is no default.
+        description: Name of the cluster's database, required as confirmation of the target. Set C(citus_password) to the new password first.
         type: str
         required: true
   rotated:
-    short_description: The end of a rotation
+    short_description: Finish a password rotation
     description:
-      - Waits for clients that have the old password.
+      - Waits for clients to switch to the new password.
       - Used by C(playbooks/citus_rotate.yml).
     options:
       citus_rotate_seconds:
-        description: >-
-          For how long the old password is accepted after the applications got the new one. Unless you write it, it ends earlier where each of
-          them was restarted by C(app_env_restart), and nobody comes with the old one any more.
+        description:
+          - Grace period in seconds during which the old password is still accepted after the applications receive the new one. If not set explicitly,
+            it ends early once C(app_env_restart) has restarted all applications and no client uses the old password.
         type: int
         default: 300
   certificates:
-    short_description: New keys and certificates of the nodes
+    short_description: Renew the nodes' keys and certificates
     description:
-      - Used by C(playbooks/citus.yml), for one run.
+      - Used by C(playbooks/citus.yml). Set the variable for a single run only.
     options:
       citus_rotate_certificates:
-        description: Whether each node gets a new key and certificate in this run, though the present ones are good.
+        description: Whether to replace each node's key and certificate in this run, even if they are still valid.
         type: bool
         default: false

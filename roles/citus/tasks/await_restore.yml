@@ -1,7 +1,7 @@
 ---
-# A node was confirmed as lost and is now empty. It needs the restore programs, and must not join the cluster.
+# A node was confirmed as lost and is now empty. It needs the backup services, and must not join the cluster.
 
-- name: Install the backup programs
+- name: Install the backup services
   cistern.core.systemd_units:
     service: "{{ __citus_backup_units }}"
   register: __citus_restore_prepared

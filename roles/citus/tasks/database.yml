@@ -13,11 +13,11 @@
 
 - name: Report the changes in check mode
   ansible.builtin.debug:
-    msg: "[CITUS_DATABASE_CREATE] make what is missing of the database {{ citus_database }}, its extension citus, and who reads its statistics"
+    msg: "[CITUS_DATABASE_CREATE] create the database {{ citus_database }}, the citus extension and the monitoring roles if missing"
   changed_when: true
   when: __citus_changes.needs_database and ansible_check_mode
 
-- name: Create the missing objects
+- name: Create the missing database, extension and monitoring roles
   ansible.builtin.include_tasks:
     file: database_contents.yml
     apply:

@@ -10,7 +10,7 @@
   when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_validated.verifier
   tags: [always, health]
 
-- name: Report the result
+- name: Report the health of the cluster
   cistern.core.health:
     strict: "{{ health_strict | default(false) }}"
   run_once: true

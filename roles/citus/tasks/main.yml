@@ -7,13 +7,13 @@
       ansible.builtin.import_tasks: observe.yml
       tags: [always]
 
-    # A new node must be allowed in before it connects to its peers.
+    # The firewall must admit a new node before it connects to its peers.
     - name: Apply the firewall rules
       ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [citus]}}
       when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
       tags: [citus, firewall]
 
-    - name: Report the unchanged cluster
+    - name: Report the health of a cluster that needs no changes
       cistern.core.health:
         strict: "{{ health_strict | default(false) }}"
       when: not __citus_needs_run and not __cistern_in_site | default(false)
@@ -70,7 +70,7 @@
       when: citus_tables | length > 0 and __citus_node.is_coordinator
       tags: [citus, citus_tables]
 
-    - name: Install the backup programs and timers
+    - name: Install the backup services and timers
       cistern.core.systemd_units:
         service: "{{ __citus_backup_units }}"
       when: __citus_changes.needs_backup_units

@@ -17,7 +17,7 @@
       ansible.builtin.import_tasks: topology.yml
       tags: [citus, citus_remove]
 
-    - name: Update the backup programs and timers
+    - name: Update the backup services and timers
       cistern.core.systemd_units:
         service: "{{ __citus_backup_units }}"
       when: __citus_changes.needs_backup_units

@@ -97,7 +97,7 @@
     - name: Fail after a rollback
       ansible.builtin.assert:
         that: __citus_restore_status.problems == []
-        fail_msg: "[RESTORE_ROLLED_BACK] Nothing was restored, and everything is as it was: {{ __citus_restore_status.problems | join('; ') }}."
+        fail_msg: "[RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_status.problems | join('; ') }}."
         quiet: true
       run_once: true
       tags: [citus, citus_restore]

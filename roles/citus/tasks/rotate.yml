@@ -7,7 +7,7 @@
     - name: Require the database name as confirmation
       ansible.builtin.assert:
         that: citus_rotate | default('') == citus_database
-        fail_msg: "[CITUS_TARGET_REQUIRED] citus_rotate: write the database of the cluster, {{ citus_database }}. No host was touched."
+        fail_msg: "[CITUS_TARGET_REQUIRED] citus_rotate: specify the cluster's database, {{ citus_database }}. No host was touched."
         quiet: true
       run_once: true
       tags: [always]
@@ -51,12 +51,12 @@
       when: __citus_node.is_present
       tags: [citus, citus_rotate]
 
-    - name: Stop before the applications if tags skipped the nodes
+    - name: Fail if --tags skipped setting the new password on the nodes
       ansible.builtin.assert:
         that: __citus_rotated is defined
         fail_msg: >-
           [CITUS_ROTATION_TAGS_PARTIAL]
-          --tags: leaves out the nodes, which have to take the new password before the applications get it; leave it out. No password was changed.
+          --tags skips the nodes, which must accept the new password before the applications receive it. Rerun without --tags. No password was changed.
         quiet: true
       run_once: true
       tags: [always]

@@ -6,8 +6,8 @@
     that: __citus_check.coordinator.host in ansible_play_hosts
     fail_msg: >-
       [CITUS_COORDINATOR_NOT_IN_PLAY]
-      {{ inventory_hostname }} is to leave, and this run does not reach the coordinator {{ __citus_check.coordinator.host }}, which
-      moves its shards away first. Nothing was stopped: run without --limit, or add {{ __citus_check.coordinator.host }} to it.
+      Cannot remove {{ inventory_hostname }}: the coordinator {{ __citus_check.coordinator.host }} must drain it first, but is not in
+      this run. Nothing was stopped. Rerun without --limit, or add {{ __citus_check.coordinator.host }} to it.
     quiet: true
 
 - name: Disable the server's start at boot

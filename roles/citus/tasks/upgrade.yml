@@ -9,7 +9,7 @@
         that: citus_upgrade | default('') == citus_database
         fail_msg: >-
           [CITUS_TARGET_REQUIRED]
-          citus_upgrade: write the database of the cluster that is to be upgraded, {{ citus_database }}. No host was touched.
+          citus_upgrade: specify the database of the cluster to upgrade, {{ citus_database }}. No host was touched.
         quiet: true
       run_once: true
       tags: [always]
@@ -36,8 +36,8 @@
         that: __citus_packages.downgrades == []
         fail_msg: >-
           [CITUS_DOWNGRADE_REFUSED]
-          {{ inventory_hostname }} has {{ __citus_packages.downgrades | join(', ') }}, which is newer than what the repositories offer: a
-          server may not read what a newer one wrote. Nothing was changed.
+          {{ inventory_hostname }} has {{ __citus_packages.downgrades | join(', ') }}, which is newer than the version in the repositories.
+          An older server may be unable to read its data. Nothing was changed.
         quiet: true
       tags: [citus, citus_upgrade]
 
@@ -100,7 +100,7 @@
           ansible.builtin.assert:
             that: __citus_versions.query_result | map(attribute='result') | unique | length == 1
             fail_msg: >-
-              [CITUS_NODE_VERSION_MISMATCH] The nodes differ: {{ __citus_versions.query_result | map(attribute='nodename')
+              [CITUS_NODE_VERSION_MISMATCH] The nodes have different versions: {{ __citus_versions.query_result | map(attribute='nodename')
               | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
             success_msg: "[CITUS_NODE_VERSIONS] All nodes have {{ __citus_versions.query_result[0].result }}"
 
