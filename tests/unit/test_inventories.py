@@ -83,7 +83,7 @@ WRONG = {
     ),
     "citus": (
         {"citus_config": {"citus.shard_cuont": 8, "port": 1}, "citus_prot": 5432},
-        ("has 3 errors", "did you mean citus.shard_count?", "write citus_port", "did you mean citus_port?"),
+        ("has 3 errors", "did you mean citus.shard_count?", "[CITUS_SETTING_MANAGED]", "did you mean citus_port?"),
     ),
 }
 

@@ -1,4 +1,4 @@
-"""The copy of an append-only file: which parts, which times, and that it is made anew where the server rewrites it."""
+"""Copying and truncating the append-only file, and selecting a backup for point-in-time recovery."""
 
 import subprocess
 import types
@@ -15,7 +15,7 @@ MANIFEST = (
 
 @pytest.fixture
 def server(tmp_path, monkeypatch):
-    """The folder of a server, and {"ran": the words redis-check-aof was called with, "fails": its exit code}."""
+    """Create an AOF directory. Return {job, ran: arguments of each redis-check-aof call, fails: its exit code}."""
     folder = tmp_path / "appendonlydir"
     folder.mkdir()
     (folder / "appendonly.aof.manifest").write_text(MANIFEST)
@@ -34,7 +34,7 @@ def server(tmp_path, monkeypatch):
     return state
 
 
-def test_what_is_appended_is_copied_with_its_times(server, tmp_path):
+def test_copies_aof_and_reports_its_time_range(server, tmp_path):
     found = aof.copy(server["job"], str(tmp_path / "copy"))
     copied = tmp_path / "copy/aof"
     assert {path.name for path in copied.iterdir()} == {path.name for path in (tmp_path / "appendonlydir").iterdir()}
@@ -43,32 +43,32 @@ def test_what_is_appended_is_copied_with_its_times(server, tmp_path):
         "aof_until": 1060,
         "aof_bytes": sum(path.stat().st_size for path in copied.iterdir()),
     }
-    # the last command may be there by half
+    # The last command may be incomplete.
     assert server["ran"] == [["--fix", str(copied / "appendonly.aof.manifest")]]
 
 
-def test_where_none_is_wanted_nothing_is_copied(tmp_path):
+def test_copies_nothing_if_aof_backup_is_disabled(tmp_path):
     assert aof.copy(types.SimpleNamespace(aof={}), str(tmp_path)) == {} and list(tmp_path.iterdir()) == []
 
 
-def test_a_file_without_times_reaches_nowhere(server, tmp_path):
+def test_aof_without_timestamps_has_no_time_range(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.incr.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n")
     assert set(aof.copy(server["job"], str(tmp_path / "copy"))) == {"aof_bytes"}
 
 
-def test_a_time_is_found_where_two_blocks_meet(server, tmp_path, monkeypatch):
+def test_finds_timestamp_across_block_boundary(server, tmp_path, monkeypatch):
     monkeypatch.setattr(aof, "_BLOCK", 7)
     found = aof.copy(server["job"], str(tmp_path / "copy"))
     assert (found["aof_since"], found["aof_until"]) == (1000, 1060)
 
 
-def test_a_value_that_looks_like_a_time_within_a_line_is_none(server, tmp_path):
+def test_ignores_timestamp_marker_inside_a_value(server, tmp_path):
     path = tmp_path / "appendonlydir/appendonly.aof.5.incr.aof"
     path.write_bytes(b"#TS:1000\r\n$9\r\nx #TS:99\r\n")
     assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_until"] == 1000
 
 
-def test_a_rewrite_meanwhile_has_it_copied_anew(server, tmp_path, monkeypatch):
+def test_repeats_copy_after_concurrent_rewrite(server, tmp_path, monkeypatch):
     real, calls = aof._manifest, []
 
     def manifest(folder, name):
@@ -79,13 +79,13 @@ def test_a_rewrite_meanwhile_has_it_copied_anew(server, tmp_path, monkeypatch):
     assert aof.copy(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
 
 
-def test_a_part_that_is_gone_meanwhile_has_it_copied_anew_until_nobody_waits_longer(server, tmp_path):
+def test_fails_if_an_aof_file_stays_missing(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.base.rdb").unlink()
     with raises(BackupFailed, "BACKUP_AOF_UNSTABLE", "auto-aof-rewrite-percentage"):
         aof.copy(server["job"], str(tmp_path / "copy"))
 
 
-def test_a_copy_is_checked_and_cut_by_the_tool_of_the_server(server, tmp_path):
+def test_checks_and_truncates_with_redis_check_aof(server, tmp_path):
     aof.copy(server["job"], str(tmp_path))
     manifest = str(tmp_path / "aof/appendonly.aof.manifest")
     aof.check(str(tmp_path))
@@ -96,19 +96,19 @@ def test_a_copy_is_checked_and_cut_by_the_tool_of_the_server(server, tmp_path):
         aof.check(str(tmp_path))
 
 
-def test_a_backup_without_one_is_whole_and_cannot_be_cut(tmp_path):
+def test_backup_without_aof_is_valid_but_cannot_be_truncated(tmp_path):
     aof.check(str(tmp_path))
     with raises(BackupFailed, "BACKUP_AOF_MISSING"):
         aof.cut(str(tmp_path), 1000)
 
 
-# -- which backup a time means
+# -- Selection by time
 
 NOON = 1795867200
 
 
-def listed(**at):
-    """Backups by name: (taken at, aof_since, aof_until), the newest first."""
+def make_listing(**at):
+    """Return a listing, newest first, from name=(backup time, aof_since, aof_until)."""
     found = [
         {
             "id": name,
@@ -125,16 +125,16 @@ def listed(**at):
 @pytest.mark.parametrize(
     ("wanted", "meant", "moment"),
     [
-        (NOON - 1, "before", None),  # just before the file reaches
+        (NOON - 1, "before", None),  # Just before the AOF range.
         (NOON, "first", NOON),
-        (NOON + 500, "first", NOON + 500),  # the first that has it, not the newest
+        (NOON + 500, "first", NOON + 500),  # The oldest backup that covers the time.
         (NOON + 1000, "first", NOON + 1000),
         (NOON + 1001, "second", NOON + 1001),
-        (NOON + 4000, "second", None),  # nothing has it: the newest one up to it
+        (NOON + 4000, "second", None),  # No AOF covers the time, so the newest earlier backup is used.
     ],
 )
-def test_a_second_is_meant_where_an_append_only_file_has_it(wanted, meant, moment):
-    found = listed(
+def test_selects_point_in_time_if_an_aof_covers_it(wanted, meant, moment):
+    found = make_listing(
         before=(NOON - 3600, None, None),
         first=(NOON + 1005, NOON, NOON + 1000),
         second=(NOON + 3600, NOON, NOON + 3590),
@@ -143,18 +143,18 @@ def test_a_second_is_meant_where_an_append_only_file_has_it(wanted, meant, momen
     assert (chosen["id"], chosen.get("moment")) == (meant, moment)
 
 
-def test_the_way_back_from_a_restore_is_not_meant_by_a_time_it_reaches():
+def test_timestamp_never_selects_a_safety_backup():
     found = [
         {**each, "kept": each["id"] == "kept"}
-        for each in listed(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))
+        for each in make_listing(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))
     ]
     assert listing.chosen(found, str(NOON + 5))["id"] == "taken"
 
 
-# -- what is forgotten
+# -- Retention
 
 
-def test_what_was_asked_for_outlives_the_rules_of_the_schedule():
+def test_manual_backups_have_separate_retention():
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words), snapshots=lambda _series: [])
     take._forget(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))

@@ -1,7 +1,4 @@
-"""The programs of a backup as a host has them, what they remember, and the module that starts one.
-
-restic, what a repository has, what is reported, the copy and what is compared have files of their own beside this one.
-"""
+"""The backup entry point, job state and results, and the redis_backup module."""
 
 import json
 import shutil
@@ -22,11 +19,11 @@ from messages import Message, raises
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 
-# -- as a host has them
+# -- Entry point
 
 
-def test_the_programs_can_be_loaded_without_a_library(tmp_path):
-    """As a host has them: these files and no others, and no library."""
+def test_installed_files_import_without_database_drivers(tmp_path):
+    """Import only the files that are copied to a host."""
     for file in program_files(str(tmp_path / "cistern"), "backup"):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file["source"], file["path"])
@@ -41,36 +38,36 @@ def test_the_programs_can_be_loaded_without_a_library(tmp_path):
 
 
 @pytest.mark.parametrize("words", [[], ["redis"], ["redis", "destroy"], ["citus", "take"], ["take"]])
-def test_an_unknown_verb_is_told_which_there_are(monkeypatch, words):
+def test_unknown_operation_prints_usage(monkeypatch, words):
     monkeypatch.setattr(sys, "argv", ["cistern.backup", *words])
     with pytest.raises(SystemExit, match=r"cistern.backup redis init\|take\|.* citus stanza\|full"):
         program.main()
 
 
-# -- a job
+# -- Jobs
 
-TOLD = {"deployment": "cache", "series": "cache", "host": "redis2", "keep": {"daily": 7}}
+JOB_CONFIG = {"deployment": "cache", "series": "cache", "host": "redis2", "keep": {"daily": 7}}
 
 
 @pytest.fixture
 def unit(tmp_path, monkeypatch):
-    """The folders of a unit: {credentials, state}, as systemd names them to it."""
+    """Create a unit's credentials and state directories, and set systemd's environment variables."""
     folders = {name: tmp_path / name for name in ("credentials", "state")}
     for folder in folders.values():
         folder.mkdir()
     where = {"repository": "/srv/backup", "environment": {}, "known_hosts": "vault ssh-ed25519 AAAA"}
     (folders["credentials"] / "repository.json").write_text(json.dumps(where), encoding="utf-8")
-    text = f"# Written by Cistern from redis_backup.\n{json.dumps(TOLD, indent=4)}\n"
+    text = f"# Written by Cistern from redis_backup.\n{json.dumps(JOB_CONFIG, indent=4)}\n"
     (folders["credentials"] / "job.json").write_text(text, encoding="utf-8")
     monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(folders["credentials"]))
     monkeypatch.setenv("STATE_DIRECTORY", str(folders["state"]))
     monkeypatch.setenv("INVOCATION_ID", "0123")
-    # this is no unit: who else is in its control group does not end
+    # The test is not a systemd unit, so other processes remain in its cgroup.
     monkeypatch.setattr(jobs, "LAST_SECONDS", 0)
     return types.SimpleNamespace(**folders)
 
 
-def test_a_job_is_read_below_the_comment_that_says_who_wrote_it(unit):
+def test_loads_job_file_with_header_comment(unit):
     job = jobs.read(Job)
     assert (job.deployment, job.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
     assert (unit.state / "known_hosts").read_text("utf-8") == "vault ssh-ed25519 AAAA\n"
@@ -78,7 +75,7 @@ def test_a_job_is_read_below_the_comment_that_says_who_wrote_it(unit):
         _ = job.shedule
 
 
-def test_what_is_remembered_is_merged_and_outlives_what_is_unreadable(unit):
+def test_merges_state_and_ignores_corrupt_state_file(unit):
     job = jobs.read(Job)
     assert job.remembered() == {}
     job.remember(repository="/srv/backup", run={"ok": True, "at": 1})
@@ -88,7 +85,7 @@ def test_what_is_remembered_is_merged_and_outlives_what_is_unreadable(unit):
     assert job.remembered() == {}
 
 
-def test_what_a_run_that_was_killed_has_left_is_taken_away(unit, monkeypatch):
+def test_cleans_up_after_killed_job(unit, monkeypatch):
     job, called = jobs.read(Job), []
     monkeypatch.setattr(job.restic, "call", lambda *words, **_options: called.append(words))
     for name in (*LEFT, "cache"):
@@ -99,7 +96,7 @@ def test_what_a_run_that_was_killed_has_left_is_taken_away(unit, monkeypatch):
     assert {path.name for path in unit.state.iterdir() if path.is_dir()} == {"cache"}
 
 
-def test_a_second_run_waits_and_gives_up(unit, monkeypatch):
+def test_second_job_times_out_on_lock(unit, monkeypatch):
     monkeypatch.setattr(jobs, "LOCK_SECONDS", 0)
     waited = []
     monkeypatch.setattr(jobs.time, "sleep", waited.append)
@@ -110,22 +107,22 @@ def test_a_second_run_waits_and_gives_up(unit, monkeypatch):
         assert len(waited) <= 1
 
 
-def test_a_request_is_gone_once_it_was_read(unit):
+def test_deletes_request_after_reading_it(unit):
     job = jobs.read(Job)
     (unit.state / "request.json").write_text('{"from": "latest"}', encoding="utf-8")
     assert job.request() == {"from": "latest"} and job.request() == {}
     assert not (unit.state / "request.json").exists()
 
 
-def test_a_result_says_whose_request_it_answers(unit):
+def test_result_includes_request_id(unit):
     (unit.state / "request.json").write_text('{"from": "latest", "id": "4711"}', encoding="utf-8")
     job = jobs.read(Job)
     assert job.request() == {"from": "latest"}
     job.result("list", ok=True)
-    assert left(unit, "list")["asked"] == "4711"
+    assert read_result(unit, "list")["asked"] == "4711"
 
 
-def test_the_repository_of_another_deployment_is_there_for_a_run_alone(unit):
+def test_source_repository_secrets_are_private_and_temporary(unit):
     job = jobs.read(Job)
     assert job.source({}) == (job.restic, "cache")
     source = {"repository": "sftp:vault:/srv/other", "environment": {}, "series": "other", "known_hosts": "vault A"}
@@ -143,17 +140,17 @@ def test_the_repository_of_another_deployment_is_there_for_a_run_alone(unit):
     assert not (unit.state / "source").exists()
 
 
-def left(unit, verb):
+def read_result(unit, verb):
     return json.loads((unit.state / f"{verb}.json").read_text("utf-8"))
 
 
-def test_a_run_leaves_its_result(unit, capsys):
+def test_job_writes_result_file(unit, capsys):
     jobs.run("take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job)
     assert capsys.readouterr().out == "cache: 7 keys\n"
-    found = left(unit, "take")
+    found = read_result(unit, "take")
     assert found.pop("at") > NOON
-    told = {"text": "7 keys", "took": True, "snapshot": {"id": "redis2"}}
-    assert found == {"invocation": "0123", "asked": "", "ok": True, **told}
+    result = {"text": "7 keys", "took": True, "snapshot": {"id": "redis2"}}
+    assert found == {"invocation": "0123", "asked": "", "ok": True, **result}
     assert (unit.state / "take.json").stat().st_mode & 0o777 == 0o600
 
 
@@ -161,23 +158,23 @@ def test_a_run_leaves_its_result(unit, capsys):
     ("error", "unreachable"),
     [(BackupFailed("it is full"), False), (NotReachable("it is away"), True), (OSError("no disk"), False)],
 )
-def test_a_run_that_fails_ends_with_one_sentence(unit, error, unreachable):
+def test_failed_job_exits_with_one_line_message(unit, error, unreachable):
     def fail(_job):
         raise error
 
     with pytest.raises(SystemExit) as ended:
         jobs.run("verify", fail, Job)
     assert ended.value.code == Message("BACKUP_FAILED", "cache", "verify", error)
-    found = left(unit, "verify")
+    found = read_result(unit, "verify")
     assert (found["ok"], found["text"], found["unreachable"]) == (False, Message("BACKUP_FAILED", error), unreachable)
 
 
-# -- the module
+# -- The redis_backup module
 
 
 @pytest.fixture
-def asked(monkeypatch, tmp_path):
-    """Return what runs the module: asked(start, check_mode) -> what it exits with; `start` stands for the unit."""
+def run_module(monkeypatch, tmp_path):
+    """Return a function (start, check_mode) that runs the module and returns its result. `start` fakes the unit."""
 
     def run(start, check_mode=False):
         ended = []
@@ -207,7 +204,7 @@ def asked(monkeypatch, tmp_path):
     return run
 
 
-def leaves(error=None, **result):
+def fake_unit(error=None, **result):
     def start(path, verb, unit):
         assert (verb, unit) == ("start", "backup@take.service")
         if result:
@@ -218,33 +215,35 @@ def leaves(error=None, **result):
     return start
 
 
-def test_a_check_run_says_what_would_be_done_and_starts_nothing(asked):
+def test_check_mode_reports_step_without_starting_unit(run_module):
     def start(*_words):
         raise AssertionError("is started")
 
     steps = [Message("BACKUP_CREATE", "backup@take.service")]
-    assert asked(start, check_mode=True) == {"failed": False, "changed": True, "steps": steps}
+    assert run_module(start, check_mode=True) == {"failed": False, "changed": True, "steps": steps}
 
 
 @pytest.mark.parametrize("mine", [True, False])
-def test_it_is_changed_where_the_instance_has_the_turn(asked, mine):
-    found = asked(leaves(ok=True, text="what it did", took=mine, snapshot={"id": "1"}, at=1))
+def test_reports_changed_only_on_elected_instance(run_module, mine):
+    found = run_module(fake_unit(ok=True, text="what it did", took=mine, snapshot={"id": "1"}, at=1))
     assert found == {"failed": False, "changed": mine, "steps": ["what it did"], "took": mine, "snapshot": {"id": "1"}}
 
 
-def test_a_failure_is_the_sentence_of_the_program(asked):
-    found = asked(leaves("systemctl start failed: exit-code", ok=False, text="[BACKUP_REPOSITORY_FULL] full", at=1))
+def test_module_fails_with_job_error_message(run_module):
+    found = run_module(
+        fake_unit("systemctl start failed: exit-code", ok=False, text="[BACKUP_REPOSITORY_FULL] full", at=1)
+    )
     assert found["failed"] and found["msg"] == Message(
         "BACKUP_REPOSITORY_FULL", "full", "journalctl -u backup@take.service"
     )
-    # what an earlier run left says nothing of this one
-    found = asked(leaves("systemctl start failed: timeout"))
+    # The result of an earlier job must be ignored.
+    found = run_module(fake_unit("systemctl start failed: timeout"))
     assert found["msg"] == Message(
         "BACKUP_FAILED", "systemctl start failed: timeout", "journalctl -u backup@take.service"
     )
 
 
-def test_a_unit_that_leaves_nothing_new_has_failed(asked):
-    assert asked(leaves(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
-    found = asked(leaves())
+def test_module_fails_if_unit_writes_no_new_result(run_module):
+    assert run_module(fake_unit(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
+    found = run_module(fake_unit())
     assert found["failed"] and found["msg"] == Message("BACKUP_JOB_NO_RESULT", "backup@take.service")

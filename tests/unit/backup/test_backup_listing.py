@@ -1,4 +1,4 @@
-"""What the repository has of a deployment, and which backup is meant."""
+"""Listing a deployment's backups and selecting one."""
 
 import contextlib
 import types
@@ -24,12 +24,12 @@ def snapshot(number, at, *tags):
         ("2026-11-28T12:00:01.9Z", NOON + 1),
     ],
 )
-def test_a_time_of_restic_is_a_moment(text, at):
+def test_parses_restic_timestamps(text, at):
     assert listing.seconds(text) == at
     assert listing.clock(NOON) == "2026-11-28 12:00:00 UTC"
 
 
-def test_what_a_snapshot_is_stands_in_its_tags():
+def test_reads_backup_details_from_tags():
     tags = ["redis", "keys=7", "bytes=900", "redis=7.0.15", "rdb=10", "host=redis2", "verified", "verified=1795867300"]
     [found] = listing.listed([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     known = {"id": "00000001", "at": NOON, "keys": 7, "bytes": 900, "redis": "7.0.15", "rdb": 10, "host": "redis2"}
@@ -37,21 +37,21 @@ def test_what_a_snapshot_is_stands_in_its_tags():
 
 
 @pytest.mark.parametrize("tags", [(), ("redis",), ("redis", "keys")])
-def test_a_snapshot_without_its_tags_is_one_all_the_same(tags):
+def test_lists_snapshot_without_tags(tags):
     [found] = listing.listed([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     assert (found["id"], found["verified"], "keys" in found, "host" in found) == ("00000001", 0, False, False)
 
 
-def test_the_newest_is_first_whatever_zone_its_host_has():
-    # 23:30, 00:30 and 00:10 in UTC; as texts they come in another order
+def test_sorts_newest_first_across_time_zones():
+    # 23:30, 00:30 and 00:10 in UTC. As strings, they sort differently.
     times = ["2026-10-24T23:30:00Z", "2026-10-25T01:30:00+01:00", "2026-10-25T02:10:00+02:00"]
     found = listing.listed([snapshot(number, at) for number, at in enumerate(times)])
     assert [int(each["id"], 16) for each in found] == [1, 2, 0]
 
 
-# -- which one is meant
+# -- Selection
 
-# kept is the way back from a restore
+# "kept" marks a safety backup taken before a restore.
 TAGS = {"aaaa0004": ("kept",), "aaaa0003": (), "12345678": (), "bbbb0001": ()}
 FOUND = listing.listed(
     [
@@ -73,9 +73,9 @@ FOUND = listing.listed(
         ("bbbb0001", "bbbb0001"),
         ("bb", "bbbb0001"),
         ("aaaa0004", "aaaa0004"),
-        # an id that is all digits is no time
+        # An all-digit ID is not a timestamp.
         ("12345678", "12345678"),
-        # as it was called before it was verified
+        # The original ID, from before the backup was tagged as verified.
         ("3000aaaa", "aaaa0003"),
         (str(NOON - 3600), "aaaa0003"),
         (str(NOON - 3601), "12345678"),
@@ -85,11 +85,11 @@ FOUND = listing.listed(
         ("2026-11-28 10:59:59 UTC", "12345678"),
         ("2026-11-28 11:30+01:00", "12345678"),
         ("2026-11-28 04:00:00 -05:30", "bbbb0001"),
-        # one that is kept is not the newest of its time
+        # A timestamp never selects a safety backup.
         ("2026-11-28 23:00", "aaaa0003"),
     ],
 )
-def test_a_backup_is_meant_by_its_id_or_its_time(wanted, name):
+def test_selects_backup_by_id_or_time(wanted, name):
     assert listing.chosen(FOUND, wanted)["id"] == name
 
 
@@ -105,20 +105,20 @@ def test_a_backup_is_meant_by_its_id_or_its_time(wanted, name):
         ("2026-11-28 25:00", Message("RESTORE_TIME_INVALID", "2026-11-28 25:00")),
     ],
 )
-def test_what_is_meant_by_nobody_is_told(wanted, why):
+def test_rejects_selector_that_matches_no_backup(wanted, why):
     with pytest.raises(BackupFailed) as raised:
         listing.chosen(FOUND, wanted)
     assert raised.value == why
 
 
 @pytest.mark.parametrize("found", [[], [each for each in FOUND if each["kept"]]])
-def test_a_repository_without_a_backup_has_none_to_mean(found):
+def test_selection_fails_on_empty_repository(found):
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         listing.chosen(found, "latest")
 
 
 @pytest.mark.parametrize(("wanted", "name"), [(None, None), ("latest", "aaaa0003")])
-def test_a_list_has_all_and_the_one_that_is_meant(wanted, name):
+def test_list_returns_all_backups_and_the_selected_one(wanted, name):
     taken = {"short_id": "aaaa0003", "time": "2026-11-28T11:00:00Z", "tags": ["redis"]}
     restic = types.SimpleNamespace(snapshots=lambda series: [taken] if series == "cache" else [])
     job = types.SimpleNamespace(
@@ -129,7 +129,7 @@ def test_a_list_has_all_and_the_one_that_is_meant(wanted, name):
     assert (found["snapshot"] or {}).get("id") == name
 
 
-# -- shrunk backups
+# -- Shrunk backups
 
 
 def list_hourly(*tag_lists):

@@ -1,4 +1,4 @@
-"""What is reported of the backups of a deployment, and how long it is from one to the next."""
+"""Redis backup metrics and schedule intervals."""
 
 import contextlib
 import re
@@ -22,7 +22,7 @@ PERIODS = {"period_seconds": 3600.0, "verify_period_seconds": 604800.0}
 
 
 def reported(facts, periods=PERIODS):
-    """Return {name: value} of the metrics; each has its type and its meaning."""
+    """Return {name: value} of the metrics, and check their TYPE and HELP lines."""
     lines = metrics.text("cache", facts, periods).splitlines()
     values = {}
     for meaning, kind, line in zip(lines[::3], lines[1::3], lines[2::3]):
@@ -55,7 +55,7 @@ def test_each_metric_is_reported():
     assert {name: found[name] for name in known} == known
 
 
-def test_where_there_is_no_backup_nothing_is_reported_of_it():
+def test_omits_backup_metrics_without_a_backup():
     found = reported({}, dict.fromkeys(PERIODS))
     gone = {"timestamp_seconds", "keys", "previous_keys", "bytes", "duration_seconds", "latency_seconds"}
     assert not {*gone, *PERIODS, "run_timestamp_seconds"} & set(found)
@@ -70,9 +70,9 @@ def test_where_there_is_no_backup_nothing_is_reported_of_it():
         ({"run": {**RUN, "reachable": False}}, "repository_reachable", 0),
         ({"run": {**RUN, "took": False}}, "duration_seconds", None),
         ({"verify": {"ok": False, "at": NOON}}, "verify_success", 0),
-        # what failed is not verified
+        # A failed verification does not update the timestamp.
         ({"verify": {"ok": False, "at": NOON}}, "verified_timestamp_seconds", NOON - 60),
-        # a repository that only takes more keeps no mark
+        # An append-only repository cannot store the tag.
         ({"verify": {"ok": True, "at": NOON}}, "verified_timestamp_seconds", NOON),
         ({"snapshots": [NEWEST, OLDER, {**OLDER, "keys": 50}]}, "previous_keys", 60),
         ({"snapshots": [NEWEST, OLDER, {**OLDER, "keys": 50}]}, "snapshots", 3),
@@ -82,19 +82,19 @@ def test_where_there_is_no_backup_nothing_is_reported_of_it():
         ({"snapshots": [{"id": "2", "at": NOON}]}, "timestamp_seconds", NOON),
     ],
 )
-def test_what_is_reported_goes_by_what_was_found(change, name, value):
+def test_metrics_reflect_job_state(change, name, value):
     assert reported({"run": RUN, "snapshots": [NEWEST, OLDER], **change}).get(name) == value
 
 
-# -- a run
+# -- Job results
 
 
 class Job(types.SimpleNamespace):
-    """A job without a host; `found` is what its repository answers."""
+    """A fake job. `found` is the list of snapshots, or an exception to raise."""
 
     def __init__(self, folder, found=(), file=""):
-        told = {"deployment": "cache", "series": "cache", "host": "redis2", "sentinels": False}
-        super().__init__(**told, schedule="hourly", verify="weekly", metrics=file, facts={}, found=found, cleaned=0)
+        config = {"deployment": "cache", "series": "cache", "host": "redis2", "sentinels": False}
+        super().__init__(**config, schedule="hourly", verify="weekly", metrics=file, facts={}, found=found, cleaned=0)
         self.aof, self.verb, self.has_slots = {}, "take", False
         self.restic = types.SimpleNamespace(snapshots=self.snapshots)
         self.path = lambda *names: str(folder.joinpath(*names))
@@ -116,7 +116,7 @@ class Job(types.SimpleNamespace):
         self.cleaned += 1
 
 
-def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch):
+def test_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", {"hourly": 3600.0, "weekly": 604800.0}.get)
     taken = {"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}
     file = tmp_path / "backup.prom"
@@ -124,7 +124,7 @@ def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch)
     assert metrics.report(job, run=RUN, verify={"ok": True, "at": NOON})["keys"] == 70
     assert 'cistern_redis_backup_period_seconds{deployment="cache"} 3600.0\n' in file.read_text("utf-8")
     assert file.stat().st_mode & 0o777 == 0o644 and job.facts["run"] == RUN
-    # who does not reach the repository reports what it last had
+    # If the repository is unreachable, the last known backups are reported.
     job.found = NotReachable("away")
     assert metrics.report(job, run={"ok": False, "at": NOON + 9})["keys"] == 70
     assert job.facts["run"] == {**RUN, "ok": False, "at": NOON + 9, "reachable": False}
@@ -132,37 +132,34 @@ def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch)
     assert 'repository_reachable{deployment="cache"} 0' in file.read_text("utf-8")
 
 
-def test_where_nobody_is_told_a_run_is_remembered_all_the_same(tmp_path):
+def test_saves_job_state_if_metrics_are_disabled(tmp_path):
     job = Job(tmp_path)
     assert metrics.report(job, run=RUN) is None
     assert job.facts == {"run": RUN, "verify": {}, "snapshots": []} and list(tmp_path.iterdir()) == []
 
 
-def test_the_slowest_answer_while_a_server_was_copied_is_reported(tmp_path, monkeypatch):
+def test_reports_highest_latency_during_backup(tmp_path, monkeypatch):
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
     runs = []
-    for where, name, stand_in in (
-        (take, "_whose", lambda _job: Election(True, "replica", "redis2 is a replica")),
-        (take, "connect", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get)),
-        (rdb, "fetch", lambda *_: {"mean": 0.1, "worst": 0.25}),
-        (rdb, "room", lambda *_: None),
-        (samples, "draw", lambda *_: {}),
-        (take, "noted", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more}),
-        (take, "store", lambda *_: "4e00c3e738f4"),
-        (take, "_forget", lambda _job: None),
-        (metrics, "report", lambda _job, run: runs.append(run)),
-    ):
-        monkeypatch.setattr(where, name, stand_in)
+    monkeypatch.setattr(take, "_whose", lambda _job: Election(True, "replica", "redis2 is a replica"))
+    monkeypatch.setattr(take, "connect", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get))
+    monkeypatch.setattr(rdb, "fetch", lambda *_: {"mean": 0.1, "worst": 0.25})
+    monkeypatch.setattr(rdb, "room", lambda *_: None)
+    monkeypatch.setattr(samples, "draw", lambda *_: {})
+    monkeypatch.setattr(take, "noted", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more})
+    monkeypatch.setattr(take, "store", lambda *_: "4e00c3e738f4")
+    monkeypatch.setattr(take, "_forget", lambda _job: None)
+    monkeypatch.setattr(metrics, "report", lambda _job, run: runs.append(run))
     job = Job(tmp_path)
     assert take.main(job)["text"] == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
     assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
     assert not (tmp_path / "copy").exists()
-    # where another has the turn, what was measured last stays
+    # An instance that is not elected keeps its last measurement.
     monkeypatch.setattr(take, "_whose", lambda _job: Election(False, "primary", "not elected"))
     assert take.main(job)["text"] == Message("BACKUP_SKIPPED", "not elected") and "worst" not in runs[1]
 
 
-# -- from one to the next
+# -- Schedule intervals
 
 # systemd 252 (Debian 12) and 257 (Debian 13) in UTC
 HOURLY = """\
@@ -199,12 +196,12 @@ SPRING = "    Next elapse: Sun 2027-03-28 00:30:00 UTC\n       Iter. #2: Sun 202
         (NEVER, None),
         (HOURLY.split("       Iter.")[0], None),
         ("", None),
-        # a host whose zone leaves out an hour there
+        # The host's time zone skips this hour for daylight saving time.
         (SPRING, 3600),
         (SPRING.replace("00:30", "02:30").replace("01:30", "03:30"), 3600),
     ],
 )
-def test_the_longest_time_from_one_to_the_next(monkeypatch, output, seconds):
+def test_finds_longest_schedule_interval(monkeypatch, output, seconds):
     def run(words, **options):
         assert (words[:2], words[-1]) == (["/usr/bin/systemd-analyze", "calendar"], "Mon 04:00")
         assert (options["env"]["TZ"], options["env"]["LC_ALL"]) == ("UTC", "C")
@@ -220,7 +217,7 @@ def test_the_longest_time_from_one_to_the_next(monkeypatch, output, seconds):
         time.tzset()
 
 
-@pytest.mark.skipif(not Path(calendars.CALENDAR).exists(), reason="has no systemd-analyze")
+@pytest.mark.skipif(not Path(calendars.CALENDAR).exists(), reason="systemd-analyze is not installed")
 @pytest.mark.parametrize(
     ("calendar", "seconds"),
     [
@@ -234,5 +231,5 @@ def test_the_longest_time_from_one_to_the_next(monkeypatch, output, seconds):
         ("", None),
     ],
 )
-def test_systemd_is_understood(calendar, seconds):
+def test_parses_real_systemd_analyze_output(calendar, seconds):
     assert calendars.period(calendar) == seconds

@@ -1,4 +1,4 @@
-"""Which instance of a shard is copied, and that no slot is on its way meanwhile: at nodes that say what we want."""
+"""Electing the instance that backs up a shard, and waiting for slot migrations, with fake nodes."""
 
 import types
 
@@ -13,7 +13,7 @@ PARTS = {1: ("0-8191", 0), 2: ("8192-16383", 0), 3: ("", 1), 4: ("", 2)}
 
 
 def cluster_nodes(me, slots=None, mark=""):
-    """Return what a node answers to CLUSTER NODES; `slots` are others than usual, {number: slots}."""
+    """Return node `me`'s CLUSTER NODES reply. `slots` is {node number: slots} and overrides the defaults."""
     lines = []
     for number, (own, of) in PARTS.items():
         own = (slots or {}).get(number, own)
@@ -23,8 +23,8 @@ def cluster_nodes(me, slots=None, mark=""):
     return "\n".join(lines).encode()
 
 
-class World:
-    """`marks` are {number: an open slot}, `slots` as above, `gone` do not answer."""
+class FakeCluster:
+    """A fake cluster. `marks` is {node number: migration marker}, and `gone` lists the unreachable nodes."""
 
     def __init__(self, monkeypatch):
         self.marks, self.slots, self.gone, self.roles, self.slept = {}, {}, [], {}, 0
@@ -65,67 +65,71 @@ class World:
 
 
 @pytest.fixture
-def world(monkeypatch):
-    return World(monkeypatch)
+def fake_cluster(monkeypatch):
+    return FakeCluster(monkeypatch)
 
 
 def job(number):
     return types.SimpleNamespace(host=f"feed{number}", nodes=NODES, user="cistern-backup", cluster_password="x")
 
 
-def elected(world, number):
-    return shards.elected(job(number), world.client(number))
+def run_election(fake_cluster, number):
+    return shards.elected(job(number), fake_cluster.client(number))
 
 
-def test_one_of_each_shard_is_copied_a_replica_where_there_is_one(world):
-    assert [elected(world, number).mine for number in (1, 2, 3, 4)] == [False, False, True, True]
-    world.gone = [3]
-    assert elected(world, 1).mine and elected(world, 1).role == "primary" and not elected(world, 2).mine
+def test_elects_one_instance_per_shard_preferring_replicas(fake_cluster):
+    assert [run_election(fake_cluster, number).mine for number in (1, 2, 3, 4)] == [False, False, True, True]
+    fake_cluster.gone = [3]
+    assert (
+        run_election(fake_cluster, 1).mine
+        and run_election(fake_cluster, 1).role == "primary"
+        and not run_election(fake_cluster, 2).mine
+    )
 
 
-def test_a_replica_without_its_primary_waits_for_the_failover(world):
+def test_replica_of_failed_primary_waits_for_failover(fake_cluster):
     lost = {"role": "slave", "master_link_status": "down", "master_host": "192.0.2.11", "master_port": 6379}
-    world.roles[3] = lost
-    found = elected(world, 3)
-    assert (found.mine, found.role) == (False, "replica") and 60 <= world.slept <= 62
+    fake_cluster.roles[3] = lost
+    found = run_election(fake_cluster, 3)
+    assert (found.mine, found.role) == (False, "replica") and 60 <= fake_cluster.slept <= 62
 
 
-def test_a_node_without_slots_has_nothing_to_copy(world):
-    world.slots = {1: "", 2: "0-16383"}
-    assert elected(world, 1) == (False, "primary", Message("BACKUP_SHARD_HAS_NO_SLOTS", "feed1"))
+def test_skips_node_without_slots(fake_cluster):
+    fake_cluster.slots = {1: "", 2: "0-16383"}
+    assert run_election(fake_cluster, 1) == (False, "primary", Message("BACKUP_SHARD_HAS_NO_SLOTS", "feed1"))
 
 
-def test_a_copy_waits_until_no_slot_is_on_its_way_at_any_node(world):
-    world.marks = {2: "[9000->-id1]"}
+def test_waits_for_slot_migrations_on_all_nodes(fake_cluster):
+    fake_cluster.marks = {2: "[9000->-id1]"}
     with raises(BackupFailed, "BACKUP_SLOTS_MIGRATING", "feed2"):
         shards.at_rest(job(3))
-    assert 900 <= world.slept < 910
-    # who is gone has its marks no more, once its replica has taken over
-    world.gone = [2]
+    assert 900 <= fake_cluster.slept < 910
+    # An unreachable node's migrations end when its replica is promoted.
+    fake_cluster.gone = [2]
     assert shards.at_rest(job(3)).moving == []
 
 
-def test_a_copy_is_made_anew_where_a_slot_has_moved_meanwhile(world):
+def test_repeats_copy_if_slots_migrated_meanwhile(fake_cluster):
     copies = []
 
     def copy():
         copies.append(len(copies))
         if len(copies) == 1:
-            world.slots = {1: "0-8000", 2: "8001-16383"}
+            fake_cluster.slots = {1: "0-8000", 2: "8001-16383"}
         return len(copies)
 
-    found, more = shards.copied_at_rest(job(3), world.client(3), copy)
+    found, more = shards.copied_at_rest(job(3), fake_cluster.client(3), copy)
     assert found == 2 and more["slots"] == "0-8000" and len(more["cluster"]) == 4
 
     def moving():
         copies.append(len(copies))
-        world.slots = {1: f"0-{len(copies)}", 2: f"{len(copies) + 1}-16383"}
+        fake_cluster.slots = {1: f"0-{len(copies)}", 2: f"{len(copies) + 1}-16383"}
 
     with raises(BackupFailed, "BACKUP_SLOTS_MOVED", 3):
-        shards.copied_at_rest(job(3), world.client(3), moving)
+        shards.copied_at_rest(job(3), fake_cluster.client(3), moving)
 
 
-def test_a_node_that_lets_nobody_in_is_told(world, monkeypatch):
+def test_reports_node_that_rejects_backup_user(fake_cluster, monkeypatch):
     def refuse(*_words, **_options):
         raise shards.redis.AuthenticationError("WRONGPASS")
 
@@ -134,7 +138,7 @@ def test_a_node_that_lets_nobody_in_is_told(world, monkeypatch):
         shards.observe(job(3))
 
 
-def test_the_way_back_is_made_of_all_primaries(world):
+def test_safety_backup_uses_all_primaries(fake_cluster):
     assert [node["host"] for node in shards.primaries(job(3))] == ["feed1", "feed2"]
     strange = job(3)
     strange.nodes = [NODES[0], NODES[2]]

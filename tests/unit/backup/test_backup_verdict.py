@@ -1,4 +1,4 @@
-"""What becomes of a verification: a verdict, or none where the backup could not be looked at."""
+"""Results of a backup verification: success, corruption, or no result if the backup could not be read."""
 
 import contextlib
 import json
@@ -15,7 +15,7 @@ from messages import Message, raises
 
 @pytest.fixture
 def run(monkeypatch, tmp_path):
-    """Return what runs a verification: run(mine, error) -> (what it returns or raises, what it reports)."""
+    """Return a function (is elected, error) -> (result or exception, verification state, run state)."""
 
     def run(mine, error=None):
         reported, job = [], types.SimpleNamespace(host="redis2", nodes=[], has_slots=False, clean=lambda: None)
@@ -25,7 +25,7 @@ def run(monkeypatch, tmp_path):
         def compare(_job):
             if error:
                 raise error
-            return "backup 1 is whole"
+            return "backup 1 is intact"
 
         client = types.SimpleNamespace(info=lambda _section: {})
         monkeypatch.setattr(verify.take, "connect", lambda _job: lambda _number: client)
@@ -42,9 +42,9 @@ def run(monkeypatch, tmp_path):
     return run
 
 
-def test_a_verdict_is_reported_where_the_instance_has_the_turn(run):
+def test_reports_verification_only_on_elected_instance(run):
     found, verdict, reached = run(True)
-    assert found == {"text": "backup 1 is whole", "took": True, "snapshot": {"id": "1"}}
+    assert found == {"text": "backup 1 is intact", "took": True, "snapshot": {"id": "1"}}
     assert verdict["ok"] is True and verdict["at"] <= time.time() and 0 <= verdict["seconds"] < 60
     assert reached == {"reachable": True}
     found, verdict, _reached = run(False)
@@ -54,14 +54,14 @@ def test_a_verdict_is_reported_where_the_instance_has_the_turn(run):
 @pytest.mark.parametrize(
     ("error", "is_verdict", "reachable"),
     [
-        (Damaged("it is not whole"), True, True),
-        # what could not be looked at may be whole
+        (Damaged("corrupt"), True, True),
+        # A backup that could not be read may still be intact.
         (BackupFailed("there is no room"), False, True),
         (NotReachable("it is away"), False, False),
         (OSError("no disk"), False, True),
     ],
 )
-def test_only_what_is_damaged_is_called_so(run, error, is_verdict, reachable):
+def test_only_corruption_counts_as_failed_verification(run, error, is_verdict, reachable):
     found, verdict, reached = run(True, error)
     assert isinstance(found, BackupFailed) and str(found) == str(error) and reached == {"reachable": reachable}
     assert (verdict is not None) == is_verdict
@@ -72,21 +72,21 @@ def test_only_what_is_damaged_is_called_so(run, error, is_verdict, reachable):
     ("found", "why"),
     [({}, None), ({"keys": 6}, [6, "keys", 7]), ({"bytes": 899}, [899, "bytes", 900]), ({"rdb": 11}, [11, "rdb", 10])],
 )
-def test_what_is_restored_is_what_was_stored(monkeypatch, tmp_path, found, why):
-    noted_then = {"keys": 7, "bytes": 900, "rdb": 10, "expires": 1}
+def test_compares_downloaded_rdb_with_manifest(monkeypatch, tmp_path, found, why):
+    manifest = {"keys": 7, "bytes": 900, "rdb": 10, "expires": 1}
 
     def restore(*words):
         folder = tmp_path / "verify"
         assert words == ("restore", "1", "--target", str(folder)) and folder.stat().st_mode & 0o777 == 0o700
-        (folder / "manifest.json").write_text(json.dumps(noted_then), encoding="utf-8")
+        (folder / "manifest.json").write_text(json.dumps(manifest), encoding="utf-8")
 
     expected = []
     monkeypatch.setattr(verify.rdb, "room", lambda path, size: expected.append((path, size)))
-    monkeypatch.setattr(verify.rdb, "check", lambda path: {**noted_then, **found, "path": path})
+    monkeypatch.setattr(verify.rdb, "check", lambda path: {**manifest, **found, "path": path})
     restic = types.SimpleNamespace(call=restore)
     before = contextlib.nullcontext() if why is None else raises(Damaged, "BACKUP_MANIFEST_MISMATCH", 1, why)
     with before:
-        assert verify.restored(restic, {"id": "1", "bytes": 900}, str(tmp_path / "verify")) == noted_then
+        assert verify.restored(restic, {"id": "1", "bytes": 900}, str(tmp_path / "verify")) == manifest
     assert expected == [(str(tmp_path / "verify/dump.rdb"), 900)]
 
 
@@ -94,7 +94,7 @@ def tagged(name, *tags):
     return {"short_id": name, "tags": list(tags) or None}
 
 
-def test_the_one_that_was_verified_last_is_marked_alone(monkeypatch, capsys):
+def test_only_last_verified_snapshot_keeps_tag(monkeypatch, capsys):
     monkeypatch.setattr(verify.time, "time", lambda: 1795867200.9)
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words))
@@ -114,7 +114,7 @@ def test_the_one_that_was_verified_last_is_marked_alone(monkeypatch, capsys):
     def refuse(*_words):
         raise NotReachable("the repository refuses it")
 
-    # one that only takes more keeps no mark
+    # An append-only repository rejects tag changes.
     restic.call = refuse
     verify._mark(job, snapshots, "3")
     assert capsys.readouterr().out == Message("BACKUP_TAG_FAILED", "the repository refuses it")

@@ -1,4 +1,4 @@
-"""What a verification compares: samples of values, and counts of keys."""
+"""Comparing a loaded backup with its sampled values and key counts."""
 
 import json
 import types
@@ -8,12 +8,12 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.redis import s
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
 from messages import Message
 
-# -- samples
+# -- Samples
 
 ANY_BYTES = bytes(range(256))
 
 
-def test_a_key_may_be_any_bytes():
+def test_serializes_binary_keys():
     drawn = {(0, ANY_BYTES): ("aa", 0), (3, "schlüssel".encode()): ("bb", 1795867200.5), (0, b""): ("cc", 0)}
     assert samples.from_json(json.loads(json.dumps(samples.to_json(drawn)))) == drawn
 
@@ -27,16 +27,16 @@ def test_a_key_may_be_any_bytes():
         (("a", 101.9), ("a", 100.0), True),
         (("a", 100.0), ("a", 102.0), False),
         (("a", 0), ("a", 1795867200.0), False),
-        # neither is there
+        # Both keys are missing.
         (("", 0), ("", 0), False),
     ],
 )
-def test_values_are_the_same_that_expire_at_the_same_time(one, other, same):
+def test_samples_match_on_value_and_expiry_time(one, other, same):
     assert samples.same(one, other) is same
 
 
 class Server:
-    """A database: {key: (text, seconds left)}, None for a key that never expires."""
+    """A fake database of {key: (value, TTL in seconds or None)}."""
 
     def __init__(self, keys=None, count=None, sizes=None):
         self.keys, self.sizes = keys or {}, sizes or {}
@@ -65,7 +65,7 @@ class Server:
         return list(self.keys)[self.draws % len(self.keys)] if self.keys else None
 
 
-def test_a_digest_has_the_moment_at_which_a_key_expires(monkeypatch):
+def test_digest_includes_absolute_expiry_time(monkeypatch):
     monkeypatch.setattr(samples.time, "time", lambda: 1000.04)
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"y", 0), b"d": (b"y", 0.2)})
     a, b, c, d = (samples.digest(server, key) for key in (b"a", b"b", b"c", b"d"))
@@ -74,7 +74,7 @@ def test_a_digest_has_the_moment_at_which_a_key_expires(monkeypatch):
     assert samples.digest(server, b"gone") == ("", 0)
 
 
-def test_samples_are_spread_by_how_full_a_database_is():
+def test_samples_in_proportion_to_database_size():
     servers = {0: Server({b"a": (b"x", None)}), 2: Server({b"b": (b"x", None)}), 3: Server({b"c": (b"x", None)})}
     found = samples.draw(servers.get, {0: 900, 2: 100, 3: 1})
     assert {number: server.draws for number, server in servers.items()} == {0: 179, 2: 19, 3: 1}
@@ -82,13 +82,13 @@ def test_samples_are_spread_by_how_full_a_database_is():
     assert samples.draw(servers.get, {}) == {} and samples.draw({0: Server()}.get, {0: 1}) == {}
 
 
-def test_a_large_value_is_not_read():
+def test_skips_large_values():
     sizes = {b"a": samples.LARGEST, b"b": samples.LARGEST + 1}
     server = Server(dict.fromkeys(sizes, (b"x", None)), sizes=sizes)
     assert set(samples.draw({0: server}.get, {0: 2})) == {(0, b"a")} and samples.LARGEST == 1024 * 1024
 
 
-def test_only_what_stayed_as_it_was_is_compared():
+def test_discards_samples_that_changed():
     server = Server({b"a": (b"x", None), b"b": (b"x", 100), b"c": (b"x", None), b"d": (b"x", None)})
     drawn = samples.draw({0: server}.get, {0: 4})
     server.keys.update({b"a": (b"other", None), b"b": (b"x", 200)})
@@ -96,14 +96,14 @@ def test_only_what_stayed_as_it_was_is_compared():
     assert set(samples.unchanged({0: server}.get, drawn)) == {(0, b"d")}
 
 
-def test_a_few_names_stand_in_a_sentence():
+def test_formats_up_to_three_example_keys():
     drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
     assert samples.some_of({(1, b"\xff"): 1}) == "\ufffd (db 1)"
     assert len(samples.some_of(drawn).split(", ")) == 3
 
 
-def test_what_has_no_order_is_the_same_in_any_order():
-    """A hash table has the order of a seed of its process; a client may make a mapping of it."""
+def test_digest_ignores_order_of_hashes_and_sets():
+    """Hash table order depends on a per-process random seed."""
 
     def digest(kind, found):
         return value.digest(lambda command, *_words: kind if command == "TYPE" else found, "k")
@@ -116,10 +116,10 @@ def test_what_has_no_order_is_the_same_in_any_order():
     assert digest("ReJSON-RL", b"{}") == "" == digest("none", None) == digest("set", [])
 
 
-# -- what a server has loaded
+# -- Loaded backups
 
 
-class Shadow:
+class FakeTemporaryServer:
     version = "7.0.15"
 
     def __init__(self, servers, loaded=(None, 0)):
@@ -132,32 +132,32 @@ def manifest(count=1000, after=None, sample=(), **more):
 
 
 @pytest.mark.parametrize(
-    ("loaded", "sentences"),
+    ("loaded", "messages"),
     [
         ((1000, 0), []),
         ((990, 10), []),
-        # before 7.0 nobody says
+        # Redis before 7.0 does not report these counters.
         ((None, 0), []),
         ((990, 9), [Message("BACKUP_KEY_COUNT_MISMATCH", [990, 9, 1000])]),
         ((1001, 0), [Message("BACKUP_KEY_COUNT_MISMATCH", [1001, 0, 1000])]),
     ],
 )
-def test_each_key_is_loaded_or_had_expired(loaded, sentences):
-    assert list(verify.differences(Shadow({0: Server(count=1000)}, loaded), manifest())) == sentences
+def test_every_key_must_be_loaded_or_expired(loaded, messages):
+    assert list(verify.differences(FakeTemporaryServer({0: Server(count=1000)}, loaded), manifest())) == messages
 
 
 @pytest.mark.parametrize(
-    ("has", "told", "sentences"),
+    ("has", "overrides", "messages"),
     [
-        # a twentieth, and a hundred
+        # The tolerance is 5% plus 100 keys.
         (850, {}, []),
         (849, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 849, 1000, 1000])]),
         (1150, {}, []),
         (1151, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 1151, 1000, 1000])]),
-        # what may expire before it is loaded
+        # Keys with a TTL may expire before the backup is loaded.
         (550, {"expires": 300}, []),
         (549, {"expires": 300}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 549, 1000, 1000])]),
-        # the copy was made between the two
+        # The backup was taken between the two counts.
         (1700, {"after": 2000}, []),
         (800, {"after": 2000}, []),
         (799, {"after": 2000}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 799, 1000, 2000])]),
@@ -166,40 +166,40 @@ def test_each_key_is_loaded_or_had_expired(loaded, sentences):
         (0, {}, [Message("BACKUP_DATABASE_SIZE_MISMATCH", [0, 0, 1000, 1000])]),
     ],
 )
-def test_counts_are_what_they_were_but_for_what_came_and_went(has, told, sentences):
-    assert list(verify.differences(Shadow({0: Server(count=has)}), manifest(**told))) == sentences
+def test_key_counts_must_match_within_tolerance(has, overrides, messages):
+    assert list(verify.differences(FakeTemporaryServer({0: Server(count=has)}), manifest(**overrides))) == messages
 
 
-def test_a_database_that_nobody_noted_is_told():
+def test_reports_database_missing_from_manifest():
     server = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 1000}, "db5": {"keys": 101}})
-    assert list(verify.differences(Shadow({0: server}), manifest())) == [
+    assert list(verify.differences(FakeTemporaryServer({0: server}), manifest())) == [
         Message("BACKUP_DATABASE_SIZE_MISMATCH", [5, 101, 0, 0])
     ]
 
 
-def noted(keys):
+def make_samples(keys):
     server = Server(keys)
     return samples.to_json({(0, key): samples.digest(server, key) for key in keys})
 
 
-def test_values_are_what_they_were():
-    was = {b"a": (b"x", None), b"b": (b"x", 500), b"c": (b"x", None), b"d": (b"x", None)}
-    sample = noted(was)
-    assert list(verify.differences(Shadow({0: Server(was, 1000)}), manifest(sample=sample))) == []
-    has = {**was, b"a": (b"y", None), b"b": (b"x", None)}
-    del has[b"c"]
-    [sentence] = verify.differences(Shadow({0: Server(has, 1000)}), manifest(sample=sample))
-    assert sentence == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
+def test_reports_changed_values():
+    original = {b"a": (b"x", None), b"b": (b"x", 500), b"c": (b"x", None), b"d": (b"x", None)}
+    sample = make_samples(original)
+    assert list(verify.differences(FakeTemporaryServer({0: Server(original, 1000)}), manifest(sample=sample))) == []
+    changed = {**original, b"a": (b"y", None), b"b": (b"x", None)}
+    del changed[b"c"]
+    [message] = verify.differences(FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample))
+    assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
 
 
-def test_a_key_that_has_expired_is_no_difference():
-    sample = noted({b"a": (b"x", 1), b"b": (b"x", 10)})
-    [sentence] = verify.differences(Shadow({0: Server(count=1000)}), manifest(sample=sample))
-    assert sentence == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
+def test_ignores_expired_sample():
+    sample = make_samples({b"a": (b"x", 1), b"b": (b"x", 10)})
+    [message] = verify.differences(FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample))
+    assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
 
 
-def test_another_version_may_spell_values_otherwise():
-    changed = Shadow({0: Server({b"a": (b"y", None)}, 1000)})
-    told = manifest(sample=noted({b"a": (b"x", None)}))
-    assert len(list(verify.differences(changed, told))) == 1
-    assert list(verify.differences(changed, {**told, "redis": "7.2.4"})) == []
+def test_ignores_value_differences_across_redis_versions():
+    changed = FakeTemporaryServer({0: Server({b"a": (b"y", None)}, 1000)})
+    recorded = manifest(sample=make_samples({b"a": (b"x", None)}))
+    assert len(list(verify.differences(changed, recorded))) == 1
+    assert list(verify.differences(changed, {**recorded, "redis": "7.2.4"})) == []

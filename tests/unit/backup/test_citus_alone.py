@@ -1,4 +1,4 @@
-"""One node is backed up at a time: how long a node waits for the others, and what it does where nobody answers."""
+"""The cluster-wide lock that allows one Citus node's backup at a time."""
 
 import types
 
@@ -12,7 +12,7 @@ from stanzas import Repository
 
 @pytest.fixture
 def coordinator(monkeypatch):
-    """Return the coordinator: `answers` are those to the question for the lock, `reached` who was connected to."""
+    """Return a fake coordinator. `answers` are the results of lock attempts; `reached` records connections."""
     found = types.SimpleNamespace(answers=[True], reached=[], waited=[], closed=0)
 
     def connect(_local, *where):
@@ -27,38 +27,38 @@ def coordinator(monkeypatch):
     return found
 
 
-def test_a_worker_waits_for_its_turn_at_the_coordinator(tmp_path, coordinator):
+def test_worker_waits_for_lock_on_coordinator(tmp_path, coordinator):
     coordinator.answers = [False, False, True]
     with nodes.alone(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
-        # as long as the connection is there nobody else gets the lock
+        # The lock is held while the connection is open.
         assert (note, len(coordinator.waited), coordinator.closed) == ("", 2, 0)
     assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.closed == 1
 
 
-def test_the_coordinator_asks_itself(tmp_path, coordinator):
+def test_coordinator_locks_over_local_connection(tmp_path, coordinator):
     with nodes.alone(Job(tmp_path, Repository("db1"))) as note:
         assert note == "" and coordinator.reached == []
 
 
-def test_a_node_is_backed_up_where_the_coordinator_is_gone(tmp_path, coordinator):
+def test_backup_proceeds_if_coordinator_is_unreachable(tmp_path, coordinator):
     coordinator.answers = []
     with nodes.alone(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
         assert note == Message("BACKUP_COORDINATOR_UNREACHABLE", "no route to host")
 
 
-def test_a_backup_that_fails_is_not_taken_for_a_coordinator_that_is_gone(tmp_path, coordinator):
+def test_backup_error_is_not_reported_as_unreachable_coordinator(tmp_path, coordinator):
     with pytest.raises(nodes.client.Error, match="in the backup"), nodes.alone(Job(tmp_path, Repository("db1"))):
         raise nodes.client.Error("in the backup")
 
 
-def test_a_node_does_not_wait_for_ever(tmp_path, coordinator, monkeypatch):
+def test_cluster_lock_wait_times_out(tmp_path, coordinator, monkeypatch):
     monkeypatch.setattr(nodes, "ALONE_SECONDS", -1)
     coordinator.answers = [False]
     with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):
         nodes.alone(Job(tmp_path, Repository("db1"))).__enter__()
 
 
-def test_all_nodes_answer_or_the_one_is_named_that_does_not(monkeypatch):
+def test_query_on_all_nodes_names_unreachable_node(monkeypatch):
     row = {"nodename": "10.0.0.2", "nodeport": 5432, "groupid": 1, "success": True, "result": '{"a": 1}'}
     rows = [row]
     monkeypatch.setattr(nodes.client, "rows", lambda *_words: rows)

@@ -1,4 +1,4 @@
-"""A node that is restored beside its data: how, what is proven of it, and what a verification makes of that."""
+"""Restoring a Citus node into a separate directory, and verifying its backups with a test restore."""
 
 import contextlib
 import json
@@ -20,8 +20,8 @@ POINT = '{"at":1795870000,"nodes":{"1":["db2",1,"%s",[]]}}'
 
 
 @pytest.fixture
-def tried(monkeypatch):
-    """Return what is found in the restored folder, and whether its addresses were settled."""
+def temporary_server(monkeypatch):
+    """Fake the temporary server. `counted` is its row count result; `settled` records the addresses it was given."""
     found = types.SimpleNamespace(counted=dict(COUNTED), settled=None)
 
     class Trial:
@@ -51,7 +51,7 @@ def request(tmp_path, **more):
     return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
 
 
-def test_a_node_is_restored_to_the_point_and_nowhere_else(tmp_path, tried):
+def test_restores_exactly_to_requested_point(tmp_path, temporary_server):
     repository = Repository("db2")
     assert fetch.restored(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
     [(command, *options)] = repository.calls
@@ -64,10 +64,10 @@ def test_a_node_is_restored_to_the_point_and_nowhere_else(tmp_path, tried):
         "--target=noon",
         "--type=name",
     ]
-    assert tried.settled == {"1": ["10.0.0.2", 5432]}
+    assert temporary_server.settled == {"1": ["10.0.0.2", 5432]}
 
 
-def test_the_module_gets_what_was_counted(tmp_path, tried, monkeypatch):
+def test_fetch_returns_row_counts(tmp_path, temporary_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
@@ -81,42 +81,42 @@ def test_the_module_gets_what_was_counted(tmp_path, tried, monkeypatch):
         ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
-def test_what_is_not_this_node_or_not_whole_is_refused(tmp_path, tried, counted, why):
-    tried.counted.update(counted)
+def test_rejects_wrong_node_group_and_missing_shards(tmp_path, temporary_server, counted, why):
+    temporary_server.counted.update(counted)
     with raises(BackupFailed, *why):
         fetch.restored(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
-    assert tried.settled is None
+    assert temporary_server.settled is None
 
 
 @pytest.mark.parametrize(
-    ("files", "goes_on"),
+    ("files", "resumes"),
     [
         ([], False),
         (["PG_VERSION", "postmaster.pid"], True),
         (["backup.manifest", "base/1"], True),
-        # killed before it had written either: pgBackRest refuses a folder that is not empty
+        # Killed before writing either file. pgBackRest would reject the non-empty directory.
         (["backup.manifest.pgbackrest.tmp", "base/1"], False),
     ],
 )
-def test_a_restore_that_was_killed_goes_on_or_begins_anew(tmp_path, tried, files, goes_on):
+def test_interrupted_restore_resumes_or_starts_over(tmp_path, temporary_server, files, resumes):
     for name in files:
         path = tmp_path / "restored" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text("", "utf-8")
     repository = Repository("db2")
     fetch.restored(Job(tmp_path, repository), repository, request(tmp_path))
-    assert ("--delta" in repository.calls[0]) is goes_on
-    # a server that ran there was killed with the run
+    assert ("--delta" in repository.calls[0]) is resumes
+    # The temporary server was killed together with the job.
     assert "postmaster.pid" not in os.listdir(tmp_path / "restored")
-    assert goes_on or os.listdir(tmp_path / "restored") == []
+    assert resumes or os.listdir(tmp_path / "restored") == []
 
 
-# -- a verification
+# -- Verification
 
 
 @pytest.fixture
-def verified(tmp_path, tried, monkeypatch):
-    """Return what verifies the backups of db2: verified(points, backups, free, **fails) -> (text, restore, facts)."""
+def run_verify(tmp_path, temporary_server, monkeypatch):
+    """Return a function (points, backups, free, **fails) that verifies db2 and returns (message, restore call)."""
     (tmp_path / "data").mkdir()
     monkeypatch.setattr(nodes, "alone", lambda _job: contextlib.nullcontext(""))
 
@@ -134,15 +134,15 @@ def verified(tmp_path, tried, monkeypatch):
     return run
 
 
-def test_the_newest_backup_is_restored_that_a_point_follows(verified):
-    text, words = verified([("noon", "0/4000000")])
+def test_verifies_newest_backup_that_precedes_a_restore_point(run_verify):
+    text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
-    assert (run := verified.job.remembered()["verify"])["ok"] is True and run["verified"] == run["at"]
+    assert (run := run_verify.job.remembered()["verify"])["ok"] is True and run["verified"] == run["at"]
 
 
-def test_where_no_point_follows_a_backup_it_is_restored_to_its_end(verified):
-    text, words = verified()
+def test_verifies_to_end_of_backup_without_restore_point(run_verify):
+    text, words = run_verify()
     assert text == Message("BACKUP_VERIFY", "20261129-120000F") and "noon" not in text and "--type=immediate" in words
 
 
@@ -150,22 +150,22 @@ def test_where_no_point_follows_a_backup_it_is_restored_to_its_end(verified):
     ("options", "why"),
     [({"backups": ()}, ["BACKUP_REPOSITORY_EMPTY"]), ({"free": 1 << 30}, ["BACKUP_NO_SPACE", 1024, "citus_backup"])],
 )
-def test_what_could_not_be_tried_is_told(verified, options, why):
+def test_verification_fails_without_backup_or_disk_space(run_verify, options, why):
     with raises(BackupFailed, *why):
-        verified(**options)
+        run_verify(**options)
 
 
 @pytest.mark.parametrize(
     ("error", "is_ok"), [(Damaged("the repository is damaged"), False), (NotReachable("it is away"), True)]
 )
-def test_a_backup_that_nobody_reached_is_not_said_to_be_damaged(verified, error, is_ok):
+def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error, is_ok):
     with pytest.raises(type(error)):
-        verified(restore=error)
-    facts = verified.job.remembered()
+        run_verify(restore=error)
+    facts = run_verify.job.remembered()
     assert (facts["verify"].get("ok", True), facts["reachable"]) == (is_ok, not is_ok)
 
 
-# -- the server of the copy
+# -- The temporary server
 
 
 @pytest.mark.parametrize(
@@ -182,12 +182,12 @@ def test_a_backup_that_nobody_reached_is_not_said_to_be_damaged(verified, error,
         ("", Message("RESTORE_TEMPORARY_SERVER_FAILED")),
     ],
 )
-def test_why_a_restored_server_ended(tmp_path, log, why):
+def test_reports_why_temporary_server_exited(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
     assert trial._reason(tmp_path / "log") == why
 
 
-def test_a_restored_server_gets_the_limits_of_before(monkeypatch):
+def test_temporary_server_uses_limits_from_control_file(monkeypatch):
     shown = (
         "max_connections setting:              910\nmax_prepared_xacts setting:   400\nwal_level setting:  logical\n"
     )
@@ -195,11 +195,11 @@ def test_a_restored_server_gets_the_limits_of_before(monkeypatch):
     assert trial._limits("/bin", "/data") == {"max_connections": "910", "max_prepared_transactions": "400"}
 
 
-def test_shards_are_counted_as_their_table_and_missed_where_they_should_be(monkeypatch, tmp_path):
+def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path):
     shards = [{"id": number, "of": "messages", "here": number != 104} for number in (101, 102, 103, 104)]
     tables = [
         {"name": "messages_101", "table": "messages_101", "counts": True},
-        # in columns, or a part: it is there
+        # A columnar or partitioned shard exists but is not counted.
         {"name": "messages_102", "table": "messages_102", "counts": False},
         {"name": "notes_2026", "table": "notes_2026", "counts": True},
     ]

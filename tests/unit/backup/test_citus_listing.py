@@ -1,4 +1,4 @@
-"""What a repository has of a cluster: its restore points, its backups, and which of them leads to which point."""
+"""Listing a Citus cluster's restore points and backups, and selecting a base backup."""
 
 import json
 
@@ -11,10 +11,10 @@ from stanzas import NOON, Repository, backup, stanza
 FULL = backup("20261128-120000F")
 
 
-def test_points_are_listed_by_when_they_were_and_whose_they_are():
+def test_lists_points_newest_first_with_their_cluster():
     record = {"at": NOON, "nodes": {"0": ["db1", 1, "0/5000000", []]}}
     noted = {f"point.{name}": json.dumps({**record, "at": at}) for name, at in (("noon", NOON), ("evening", NOON + 9))}
-    other = {"point.noon": json.dumps({**record, "at": NOON + 5}), "owner": "somebody else"}
+    other = {"point.noon": json.dumps({**record, "at": NOON + 5}), "owner": "unrelated"}
     found = {
         "db1": stanza("db1", {**FULL, "annotation": noted}, backup("20261129-120000F")),
         "test1": stanza("test1", {**FULL, "annotation": other}),
@@ -24,7 +24,7 @@ def test_points_are_listed_by_when_they_were_and_whose_they_are():
     assert listed[0]["nodes"] == record["nodes"]
 
 
-def test_a_backup_is_consistent_from_its_end_on():
+def test_lists_backup_with_its_stop_position():
     found = listing.backups(
         {"db1": stanza("db1", backup("20261128-120000F", timeline=18, lsn="0/3000100", error=True))}
     )
@@ -32,7 +32,7 @@ def test_a_backup_is_consistent_from_its_end_on():
     assert found == {"db1": [{**expected, "bytes": 23213879, "error": True}]}
 
 
-def test_the_list_is_that_of_the_repository(tmp_path):
+def test_list_operation_reads_repository(tmp_path):
     job = Job(tmp_path, Repository("db1"))
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(listing.PgBackRest, "info", lambda _self: {"db1": stanza("db1", FULL)})
@@ -40,7 +40,7 @@ def test_the_list_is_that_of_the_repository(tmp_path):
     assert (found["text"], found["points"], len(found["backups"]["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 
 
-def test_the_repository_of_another_cluster_is_there_for_the_run_alone(tmp_path, monkeypatch):
+def test_opens_source_repository_with_private_files(tmp_path, monkeypatch):
     monkeypatch.setattr(listing, "SOURCE", str(tmp_path / "source"))
     job = Job(tmp_path, Repository("db1"))
     with listing.repository(job, {"source": {"conf": "geheim", "ssh-key": "geheim-2"}, "stanza": "prod1"}) as found:
@@ -48,19 +48,19 @@ def test_the_repository_of_another_cluster_is_there_for_the_run_alone(tmp_path, 
         for name, text in (("conf", "geheim"), ("ssh-key", "geheim-2")):
             path = tmp_path / "source" / name
             assert path.read_text("utf-8") == text and path.stat().st_mode & 0o777 == 0o600
-    # the own one, and there the stanza of another node whose data this one gets
+    # The node's own repository, with its own stanza or that of another node.
     for request, own in (({}, "db1"), ({"stanza": "db2"}, "db2")):
         with listing.repository(job, request) as found:
             assert (found.config, found.stanza) == ("/etc/x.conf", own)
 
 
-# -- which backup leads there
+# -- Base backup selection
 
 
 @pytest.mark.parametrize(
     ("lsn", "number"), [("0/0", 0), ("0/4028170", 67273072), ("1/0", 1 << 32), ("A/FFFFFFFF", (11 << 32) - 1)]
 )
-def test_a_place_in_the_wal_is_a_number(lsn, number):
+def test_parses_lsn(lsn, number):
     assert reach.position(lsn) == number
 
 
@@ -78,29 +78,29 @@ BACKUPS = [
         (1, "0/4000100", [], "b"),
         (1, "0/40000FF", [], "a"),
         (1, "0/20000FF", [], None),
-        # 1 was left before b ended
+        # Timeline 2 branched off before backup b finished.
         (2, "0/3800100", [[1, "0/3000000"]], "c"),
         (2, "0/3500000", [[1, "0/3000000"]], "a"),
         (3, "0/6000000", [[1, "0/3000000"], [2, "0/5000000"]], "c"),
-        # of a life that 4 does not come from
+        # Backups c and d are on timelines that are not ancestors of 4.
         (4, "0/9000000", [[1, "0/5000000"]], "b"),
         (1, "1/0", [], "b"),
     ],
 )
-def test_a_backup_leads_to_what_came_after_it_on_its_own_way(timeline, lsn, history, label):
+def test_base_backup_must_precede_point_in_timeline_history(timeline, lsn, history, label):
     found = reach.backup_for(["db1", timeline, lsn, history], BACKUPS, 5)
     assert (found and found["label"]) == label
 
 
-def test_a_backup_with_damaged_pages_is_better_than_none():
+def test_uses_backup_with_checksum_errors_as_last_resort():
     damaged = [{**each, "error": each["label"] != "a"} for each in BACKUPS]
     assert reach.backup_for(["db1", 1, "0/9000000", []], damaged, 5)["label"] == "a"
     assert reach.backup_for(["db1", 1, "0/9000000", []], damaged[1:], 5)["label"] == "b"
 
 
-def test_a_backup_that_is_younger_than_the_point_does_not_lead_there():
-    node, anew = (
+def test_ignores_backup_taken_after_the_point():
+    node, later = (
         ["db1", 1, "0/9000000", []],
-        {"label": "anew", "at": 9 + reach.CLOCK_SECONDS, "timeline": 1, "lsn": "0/3000100"},
+        {"label": "later", "at": 9 + reach.CLOCK_SECONDS, "timeline": 1, "lsn": "0/3000100"},
     )
-    assert [reach.backup_for(node, [*BACKUPS, anew], at)["label"] for at in (8, 9)] == ["b", "anew"]
+    assert [reach.backup_for(node, [*BACKUPS, later], at)["label"] for at in (8, 9)] == ["b", "later"]

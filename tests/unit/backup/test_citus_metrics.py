@@ -1,4 +1,4 @@
-"""What a node reports of its backups: of the repository, of its last runs, and of what nobody knows."""
+"""Backup metrics of a Citus node."""
 
 import re
 
@@ -17,15 +17,15 @@ FACTS = {
     "verify": {"ok": True, "at": NOON + 120, "verified": NOON + 120},
     "point": {"ok": True, "at": NOON + 180, "made": NOON + 180},
 }
-OF_POINTS = {name for name in metrics.METRICS if name.startswith("point_")}
+POINT_METRICS = {name for name in metrics.METRICS if name.startswith("point_")}
 
 
-def known(facts, coordinates=True, periods=PERIODS):
+def collect_metrics(facts, coordinates=True, periods=PERIODS):
     return {name: value for name, value in metrics.values(facts, periods, coordinates).items() if value is not None}
 
 
 def test_each_metric_is_reported():
-    assert known(FACTS) == {
+    assert collect_metrics(FACTS) == {
         "timestamp_seconds": NOON,
         "bytes": 900,
         "previous_bytes": 800,
@@ -45,21 +45,21 @@ def test_each_metric_is_reported():
         "point_shrunk_ratio": 1,
         **PERIODS,
     }
-    assert set(known(FACTS)) == set(metrics.METRICS)
+    assert set(collect_metrics(FACTS)) == set(metrics.METRICS)
 
 
-def test_of_a_node_without_a_backup_nothing_is_made_up():
-    found = known({}, periods=dict.fromkeys(PERIODS))
+def test_omits_backup_metrics_without_a_backup():
+    found = collect_metrics({}, periods=dict.fromkeys(PERIODS))
     assert (found["backups"], found["verified_timestamp_seconds"], found["point_timestamp_seconds"]) == (0, 0, 0)
     assert not {"timestamp_seconds", "bytes", "previous_bytes", "duration_seconds", *PERIODS} & set(found)
     assert {value for name, value in found.items() if name.endswith(("_success", "_reachable"))} == {1}
 
 
-def test_points_are_reported_by_the_coordinator_alone():
+def test_only_coordinator_reports_restore_points():
     periods = {**PERIODS, "point_period_seconds": None}
-    assert not OF_POINTS & set(known(FACTS, coordinates=False, periods=periods))
-    # one whose schedule nobody understands reports them all the same
-    assert OF_POINTS - set(known(FACTS, periods=periods)) == {"point_period_seconds"}
+    assert not POINT_METRICS & set(collect_metrics(FACTS, coordinates=False, periods=periods))
+    # An unparsable schedule omits only the interval.
+    assert POINT_METRICS - set(collect_metrics(FACTS, periods=periods)) == {"point_period_seconds"}
 
 
 @pytest.mark.parametrize(
@@ -74,19 +74,19 @@ def test_points_are_reported_by_the_coordinator_alone():
         ({"backups": [NEWEST]}, "bytes", 900),
     ],
 )
-def test_what_is_reported_goes_by_what_was_found(change, name, value):
-    assert known({**FACTS, **change}).get(name) == value
+def test_metrics_reflect_job_state(change, name, value):
+    assert collect_metrics({**FACTS, **change}).get(name) == value
 
 
-def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch):
+def test_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", {"weekly": 604800.0, "daily": 86400.0, "hourly": 3600.0}.get)
     file = tmp_path / "x.prom"
     job = Job(tmp_path, Repository("db1", stanza("db1", OLDER, NEWEST)), metrics=str(file))
     assert metrics.report(job, run={"ok": True, "at": NOON, "reachable": True})["label"] == NEWEST["label"]
-    # the more frequent one counts
+    # The shorter of the two intervals is reported.
     assert 'cistern_citus_backup_period_seconds{deployment="citus"} 86400.0\n' in file.read_text("utf-8")
     assert file.stat().st_mode & 0o777 == 0o644
-    # who does not reach the repository reports what it last had, and how the runs of before ended
+    # If the repository is unreachable, the last known backups and job results are reported.
     job.pgbackrest.fails["info"] = NotReachable("it is away")
     assert metrics.report(job, check={"ok": False, "at": NOON + 9}) is None
     found = dict(re.findall(r'^cistern_citus_backup_(\w+)\{deployment="citus"\} (\S+)$', file.read_text("utf-8"), re.M))
@@ -94,7 +94,7 @@ def test_a_run_is_remembered_and_written_for_the_exporter(tmp_path, monkeypatch)
     assert found["repository_reachable"] == "0"
 
 
-def test_a_schedule_that_a_node_does_not_have_is_not_reported(tmp_path, monkeypatch):
+def test_omits_interval_of_disabled_schedule(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "period", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):
@@ -103,6 +103,6 @@ def test_a_schedule_that_a_node_does_not_have_is_not_reported(tmp_path, monkeypa
             assert (f"cistern_citus_backup_{name}{{" in file.read_text("utf-8")) is coordinates
 
 
-def test_a_backup_of_an_old_pgbackrest_is_reported_too(tmp_path):
+def test_accepts_old_pgbackrest_info_without_error_field(tmp_path):
     old = {name: value for name, value in NEWEST.items() if name != "error"}
     assert metrics.report(Job(tmp_path, Repository("db1", stanza("db1", old))))["label"] == NEWEST["label"]

@@ -1,4 +1,4 @@
-"""A restore point of all nodes: what is noted of it, when it counts, and who waits for it."""
+"""Creating and recording cluster-wide restore points."""
 
 import json
 import types
@@ -18,13 +18,13 @@ FULL = backup("20261128-120000F")
 
 
 class Busy(point.client.Error):
-    """Somebody else has the lock."""
+    """Another session holds the lock."""
 
     pgcode = "55P03"
 
 
 class Cluster:
-    """The nodes at the other end: `done` are the steps in their order, `waits` what is not archived yet, by turns."""
+    """Fake nodes. `done` records the steps; `waits` is the oldest unarchived segment for each poll."""
 
     def __init__(self, *addresses):
         self.nodes = {(address, 5432): group for group, address in enumerate(addresses)}
@@ -61,45 +61,42 @@ def cluster(monkeypatch, tmp_path):
     (tmp_path / "data").mkdir()
     found = Cluster(ONE, TWO)
     workers = [{"nodename": TWO, "nodeport": 5432}]
-    for where, name, stand_in in (
-        (nodes, "on_all", found.on_all),
-        (nodes, "connect", found.connect),
-        (point.client, "run", found.run),
-        (point.client, "rows", lambda *_words: workers),
-        (point.client, "value", lambda *_words: found.version),
-        (point.time, "sleep", lambda _seconds: None),
-    ):
-        monkeypatch.setattr(where, name, stand_in)
+    monkeypatch.setattr(nodes, "on_all", found.on_all)
+    monkeypatch.setattr(nodes, "connect", found.connect)
+    monkeypatch.setattr(point.client, "run", found.run)
+    monkeypatch.setattr(point.client, "rows", lambda *_words: workers)
+    monkeypatch.setattr(point.client, "value", lambda *_words: found.version)
+    monkeypatch.setattr(point.time, "sleep", lambda _seconds: None)
     found.version = "13.2-1"
     return found
 
 
-def ask(job, **request):
+def write_request(job, **request):
     Path(job.path("request.json")).write_text(json.dumps(request), "utf-8")
 
 
-def notes(job):
-    """Return {name: record} of the points that were noted beside a backup, and the labels of those."""
+def read_annotations(job):
+    """Return ({name: record} of the annotated restore points, the --set option of each call)."""
     calls = [call for call in job.pgbackrest.calls if call[0] == "annotate"]
     found = [word.removeprefix("--annotation=point.").partition("=") for call in calls for word in call[2:]]
     return {name: json.loads(text) for name, _equals, text in found}, [call[1] for call in calls]
 
 
-def test_a_point_is_noted_with_what_a_restore_has_to_know(tmp_path, cluster):
+def test_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL, backup("20261128-180000D"))))
-    ask(job, name="noon")
+    write_request(job, name="noon")
     assert point.main(job)["text"] == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
-    # the place in the WAL is one that is surely before it
+    # The LSN is read before the point is created.
     assert cluster.done == ["look", "create noon", "switch", "wait"]
-    [record], labels = notes(job)[0].values(), notes(job)[1]
+    [record], labels = read_annotations(job)[0].values(), read_annotations(job)[1]
     history = [[1, "0/3000000"], [2, "0/5000000"]]
     assert record["nodes"] == {"0": ["db1", 3, "0/6000028", history], "1": ["db2", 3, "0/6000028", history]}
     assert labels == ["--set=20261128-120000F"] and job.remembered()["points"] == {}
     assert job.remembered()["point"]["ok"] is True
 
 
-def test_a_point_counts_when_the_wal_of_all_nodes_has_arrived(tmp_path, cluster, monkeypatch):
-    # what comes after it may wait
+def test_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
+    # Later segments need not be archived yet.
     cluster.waits = ["000000030000000000000005", "000000030000000000000006", "000000030000000000000007"]
     point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
     assert cluster.done.count("wait") == 3
@@ -108,54 +105,56 @@ def test_a_point_counts_when_the_wal_of_all_nodes_has_arrived(tmp_path, cluster,
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
-    assert job.remembered()["point"]["ok"] is False and notes(job)[0] == {}
+    assert job.remembered()["point"]["ok"] is False and read_annotations(job)[0] == {}
 
 
-def test_a_node_that_has_no_backup_keeps_a_point_from_being_made(tmp_path, cluster):
+def test_refuses_point_if_node_is_not_in_inventory(tmp_path, cluster):
     cluster.nodes[(THREE, 5432)] = 2
     with raises(BackupFailed, "BACKUP_UNKNOWN_NODE", THREE, 5432):
         point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL))))
     assert cluster.done == ["look"]
 
 
-def test_a_point_that_has_to_wait_for_a_backup_is_noted_by_the_next(tmp_path, cluster):
+def test_defers_annotation_while_backup_is_running(tmp_path, cluster):
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL), annotate=locked))
-    ask(job, name="noon")
+    write_request(job, name="noon")
     assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"])
     assert list(job.remembered()["points"]) == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
-    assert point.annotate(job) is True and list(notes(job)[0]) == ["noon"] and job.remembered()["points"] == {}
-    # nothing is left to note
+    assert (
+        point.annotate(job) is True and list(read_annotations(job)[0]) == ["noon"] and job.remembered()["points"] == {}
+    )
+    # No points are pending.
     assert point.annotate(job) is True and len(job.pgbackrest.calls) == 1
 
 
-def test_a_point_before_the_first_backup_is_noted_with_that(tmp_path, cluster):
+def test_defers_annotation_until_first_backup(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
     assert "BACKUP_POINT_LISTING_DEFERRED" in codes_in(point.main(job)["text"]) and len(job.remembered()["points"]) == 1
 
 
-# -- its name
+# -- Names
 
 
 @pytest.mark.parametrize(
     "name", ["a=b", "before migration", "latest", "former", "x" * 64, "-x", "ü", "a\nb", "2026-11-28 20:15"]
 )
-def test_a_name_that_nobody_could_restore_to_is_refused(tmp_path, cluster, name):
+def test_rejects_invalid_point_name(tmp_path, cluster, name):
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
-    ask(job, name=name)
+    write_request(job, name=name)
     with raises(BackupFailed, "BACKUP_POINT_NAME_INVALID"):
         point.main(job)
     assert cluster.done == []
 
 
-def test_a_name_is_used_once(tmp_path, cluster):
-    """A restore would end at the first one."""
+def test_rejects_duplicate_point_name(tmp_path, cluster):
+    """Recovery would stop at the first point with that name."""
     job = Job(tmp_path, Repository("db1", stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
     for name in ("noon", "x" * 63):
         cluster.done = []
-        ask(job, name=name)
+        write_request(job, name=name)
         if name == "noon":
             with raises(BackupFailed, "BACKUP_POINT_EXISTS", "noon"):
                 point.main(job)
@@ -164,38 +163,38 @@ def test_a_name_is_used_once(tmp_path, cluster):
             point.main(job)
 
 
-def test_a_name_is_used_up_by_a_run_that_failed(tmp_path, cluster, monkeypatch):
-    """It is in the WAL of some nodes."""
+def test_failed_job_still_reserves_point_name(tmp_path, cluster, monkeypatch):
+    """The name may already be in the WAL of some nodes."""
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
     cluster.waits = ["000000030000000000000005"]
     for code in ("BACKUP_WAL_ARCHIVE_TIMEOUT", "BACKUP_POINT_EXISTS"):
-        ask(job, name="noon")
+        write_request(job, name="noon")
         with raises(BackupFailed, code):
             point.main(job)
 
 
-# -- those who write meanwhile
+# -- Concurrent writes
 
 
 @pytest.mark.parametrize(("version", "pauses"), [("13.2-1", True), ("14.0-1", False)])
-def test_commits_at_a_worker_wait_where_citus_does_not_have_them_wait(tmp_path, cluster, version, pauses):
+def test_pauses_worker_commits_only_before_citus_14(tmp_path, cluster, version, pauses):
     cluster.version = version
     point.main(Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True))
     locks = [step for step in cluster.done if step.split()[0] in ("lock", "release")]
     assert locks == ([f"lock {TWO}", f"release {TWO}"] if pauses else [])
 
 
-def test_nobody_waits_while_the_coordinator_is_busy(tmp_path, cluster):
+def test_releases_worker_locks_between_retries(tmp_path, cluster):
     cluster.busy = 2
     job = Job(tmp_path, Repository("db1", stanza("db1", FULL)), pause_workers=True)
-    ask(job, name="noon")
+    write_request(job, name="noon")
     point.main(job)
     tried = [f"lock {TWO}", "try", f"release {TWO}"]
     assert cluster.done[1:-2] == [*tried, *tried, f"lock {TWO}", "create noon", f"release {TWO}"]
 
 
-def test_a_lock_is_not_tried_for_ever(monkeypatch, cluster):
+def test_lock_retries_time_out(monkeypatch, cluster):
     monkeypatch.setattr(nodes, "LOCK_SECONDS", -1)
     cluster.busy = 9
     with pytest.raises(Busy):
@@ -203,7 +202,7 @@ def test_a_lock_is_not_tried_for_ever(monkeypatch, cluster):
     assert cluster.done == ["try"]
 
 
-def test_a_repository_that_is_away_is_told_before_a_point_is_made(tmp_path, cluster):
+def test_unreachable_repository_fails_before_point_is_created(tmp_path, cluster):
     with pytest.raises(NotReachable):
         point.main(Job(tmp_path, Repository("db1", info=NotReachable("the repository does not answer"))))
     assert cluster.done == []

@@ -1,4 +1,4 @@
-"""How pgBackRest is called, and what is made of its answers; the complaints are those of 2.45."""
+"""Calling pgBackRest and parsing its output. The error texts are from version 2.45."""
 
 import json
 
@@ -16,8 +16,8 @@ from stanzas import backup, stanza
 
 
 @pytest.fixture
-def answers(monkeypatch, tmp_path):
-    """Return what lets pgBackRest answer: answers(stdout, stderr, code) -> PgBackRest of the stanza db1."""
+def fake_pgbackrest(monkeypatch, tmp_path):
+    """Return a function (stdout, stderr, code) that fakes the binary and returns a PgBackRest for stanza db1."""
 
     def answer(stdout="", stderr="", code=0, ends=""):
         tool = tmp_path / "pgbackrest"
@@ -35,24 +35,24 @@ def answers(monkeypatch, tmp_path):
     return answer
 
 
-def test_a_command_names_the_stanza_and_no_secret(answers, tmp_path):
-    assert answers("done\n").call("backup", "--type=full") == "done\n"
+def test_command_line_has_stanza_and_no_secrets(fake_pgbackrest, tmp_path):
+    assert fake_pgbackrest("done\n").call("backup", "--type=full") == "done\n"
     words = "--config=/etc/x.conf --stanza=db1 --log-level-console=off --log-level-stderr=error --type=full backup\n"
     assert (tmp_path / "words").read_text("utf-8") == words
 
 
-def test_a_repository_that_hangs_is_not_waited_for(answers):
+def test_hung_repository_times_out(fake_pgbackrest):
     with raises(NotReachable, "BACKUP_REPOSITORY_TIMEOUT", 0.2):
-        answers(ends="exec sleep 5").call("info", seconds=0.2)
+        fake_pgbackrest(ends="exec sleep 5").call("info", seconds=0.2)
 
 
-# -- what it complains of
+# -- Errors
 
 INFO = "unable to load info file '/x/archive.info' or '/x/archive.info.copy':\n"
 HEADERS = (
     "\n*** Path/Query ***:\nGET /tls/cipher-checksum?x=507\n*** Response Headers ***:\nx-amz-checksum-crc32: quota"
 )
-COMPLAINTS = {
+ERRORS = {
     "no_sftp": ("[032]: 'sftp' is not allowed for 'repo1-type' option", BackupFailed, "BACKUP_SFTP_UNSUPPORTED"),
     "another_password": (f"[095]: {INFO}CryptoError: unable to flush", NotReachable, "BACKUP_WRONG_PASSWORD"),
     "no_bucket": (f"[039]: HTTP request failed with 404 (Not Found):{HEADERS}", NotReachable, "BACKUP_BUCKET_MISSING"),
@@ -113,72 +113,76 @@ COMPLAINTS = {
 }
 
 
-@pytest.mark.parametrize("name", COMPLAINTS)
-def test_a_complaint_is_told_as_what_it_means(answers, name):
-    complaint, kind, meaning = COMPLAINTS[name]
+@pytest.mark.parametrize("name", ERRORS)
+def test_classifies_known_errors(fake_pgbackrest, name):
+    complaint, kind, meaning = ERRORS[name]
     with pytest.raises(BackupFailed) as raised:
-        answers(stderr=f"ERROR: {complaint}\n", code=int(complaint[1:4])).call("backup")
+        fake_pgbackrest(stderr=f"ERROR: {complaint}\n", code=int(complaint[1:4])).call("backup")
     first = complaint.partition("\n")[0]
     assert type(raised.value) is kind and raised.value == Message(meaning, "backup", first)
     assert "\n" not in str(raised.value)
 
 
-def test_a_disk_that_is_full_of_a_restore_is_that_of_the_node(answers):
+def test_full_disk_during_restore_is_attributed_to_node(fake_pgbackrest):
     with raises(BackupFailed, "RESTORE_DISK_FULL"):
-        answers(stderr="ERROR: [064]: unable to write '/x': [28] No space left on device\n", code=64).call("restore")
+        fake_pgbackrest(stderr="ERROR: [064]: unable to write '/x': [28] No space left on device\n", code=64).call(
+            "restore"
+        )
 
 
 @pytest.mark.parametrize("name", ["db507", "tls-checksum", "ssl.cipher.example", "quota"])
-def test_a_name_of_the_operator_means_nothing(answers, name):
+def test_quoted_names_do_not_affect_classification(fake_pgbackrest, name):
     complaint = f"[050]: unable to acquire lock on file '/x/{name}.lock': Resource temporarily unavailable"
     with pytest.raises(pgbackrest.Failure) as raised:
-        answers(stderr=f"ERROR: {complaint}\n       HINT: is another process running?\n", code=50).call("annotate")
+        fake_pgbackrest(stderr=f"ERROR: {complaint}\n       HINT: is another process running?\n", code=50).call(
+            "annotate"
+        )
     assert raised.value.code == pgbackrest.LOCKED and str(raised.value) == Message(
         "BACKUP_PGBACKREST_FAILED", "annotate", complaint
     )
 
 
-def test_what_nobody_can_read_is_left_out(answers):
+def test_strips_binary_data_from_errors(fake_pgbackrest):
     with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check", "[029]: line 1: O2..."):
-        answers(stderr=b"ERROR: [029]: line 1: O2\xe4\x17$ ab\n", code=29).call("check")
+        fake_pgbackrest(stderr=b"ERROR: [029]: line 1: O2\xe4\x17$ ab\n", code=29).call("check")
     with raises(BackupFailed, "BACKUP_PGBACKREST_FAILED", "check"):
-        answers(code=1).call("check")
+        fake_pgbackrest(code=1).call("check")
 
 
-# -- what the repository has
+# -- Repository contents
 
-# of a repository with another password; the bytes are as it prints them
-STRANGE = (
+# Verbatim output for a repository with a different password.
+UNDECRYPTABLE = (
     "[FormatError] unable to load info file '/x/backup.info' or '/x/backup.info.copy':\n"
     "FormatError: key/value found outside of section at line 1: O2-$ G\x08;p#\x17\x7f"
 )
 
 
-def printed(*found):
+def encode_info(*found):
     return json.dumps(found).encode().replace(rb"\u0008", b"\x08").replace(rb"\u0017", b"\x17")
 
 
-def test_the_repository_is_told_by_its_stanzas(answers):
-    found = answers(printed(stanza("db1", backup("20261128-120000F")), stanza("db2", code=2))).info()
+def test_info_returns_backups_by_stanza(fake_pgbackrest):
+    found = fake_pgbackrest(encode_info(stanza("db1", backup("20261128-120000F")), stanza("db2", code=2))).info()
     assert [each["label"] for each in found["db1"]["backup"]] == ["20261128-120000F"]
-    assert found["db2"]["backup"] == [] and answers("[]\n").info() == answers("").info() == {}
+    assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
 
 
-def test_another_password_is_told_though_its_answer_is_no_json(answers):
-    answer = printed(stanza("db1", code=99, message=STRANGE))
+def test_detects_wrong_password_despite_invalid_json(fake_pgbackrest):
+    answer = encode_info(stanza("db1", code=99, message=UNDECRYPTABLE))
     with pytest.raises(ValueError, match="control character"):
         json.loads(answer)
     with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
-        answers(answer).info()
+        fake_pgbackrest(answer).info()
 
 
-def test_what_others_have_there_and_nobody_can_read_is_left_out(answers):
-    """That of another cluster with its own password, or one that is only just being made."""
+def test_info_skips_unreadable_stanzas_of_others(fake_pgbackrest):
+    """They may belong to a cluster with another password, or be in creation."""
     half = stanza("db3", code=3, message="missing stanza data")
-    found = answers(printed(stanza("db1"), stanza("db2", code=99, message=STRANGE), half)).info()
+    found = fake_pgbackrest(encode_info(stanza("db1"), stanza("db2", code=99, message=UNDECRYPTABLE), half)).info()
     assert list(found) == ["db1"]
 
 
-def test_where_nothing_can_be_read_that_is_told_though_the_own_is_not_there(answers):
+def test_info_fails_if_no_stanza_is_readable(fake_pgbackrest):
     with raises(NotReachable, "BACKUP_WRONG_PASSWORD"):
-        answers(printed(stanza("db2", code=99, message=STRANGE))).info()
+        fake_pgbackrest(encode_info(stanza("db2", code=99, message=UNDECRYPTABLE))).info()

@@ -1,4 +1,4 @@
-"""What restic is told, by which way, and what its complaints mean: texts of 0.14 (Debian 12) and 0.18 (Debian 13)."""
+"""Calling restic and classifying its errors. The texts are from 0.14 (Debian 12) and 0.18 (Debian 13)."""
 
 import json
 import subprocess
@@ -26,8 +26,8 @@ LOCK = "unable to create lock in backend: "
 REFUSED = 'Head "http://vault/config": dial tcp 10.0.0.1:22: connect: connection refused'
 
 
-class Called:
-    """Stands for subprocess.run; `answers` are (code, stdout, stderr), the last one for ever."""
+class FakeRun:
+    """A fake subprocess.run. `answers` are (code, stdout, stderr); the last one repeats."""
 
     def __init__(self, *answers):
         self.answers, self.commands, self.options = list(answers), [], []
@@ -41,15 +41,15 @@ class Called:
         return subprocess.CompletedProcess(command, code, output, complaint)
 
 
-def with_answers(monkeypatch, tmp_path, *answers, **where):
-    """Return restic with a repository, and what it is called with."""
-    called = Called(*answers)
+def fake_restic(monkeypatch, tmp_path, *answers, **where):
+    """Return a Restic client and the fake that records its calls."""
+    called = FakeRun(*answers)
     monkeypatch.setattr(restic.subprocess, "run", called)
     (tmp_path / "state").mkdir(exist_ok=True)
     return restic.Restic({**WHERE, **where}, str(tmp_path), str(tmp_path / "state")), called
 
 
-# -- what a complaint means
+# -- Errors
 
 ABSENT = [
     f"Fatal: {CONFIG}stat /srv/backup/config: no such file or directory{ASKS}",
@@ -58,7 +58,7 @@ ABSENT = [
     f"Fatal: unable to open config file: Stat: The specified key does not exist.{ASKS}",
     f"Fatal: unable to open config file: unexpected HTTP response (404): 404 Not Found{ASKS}",
 ]
-AWAY = [
+UNREACHABLE = [
     f"Fatal: unable to open config file: client.Head: {REFUSED}{ASKS}",
     f"Fatal: unable to open config file: Stat: Get: dial tcp: lookup s3.example.net: no such host{ASKS}",
     f"Fatal: unable to open config file: Stat: 500 Internal Server Error{ASKS}",
@@ -73,7 +73,7 @@ AWAY = [
     ("complaint", "kind", "meaning"),
     [
         *[(text, NoRepository, Message("BACKUP_REPOSITORY_MISSING")) for text in ABSENT],
-        *[(text, NotReachable, Message("BACKUP_REPOSITORY_UNREACHABLE", "cat")) for text in AWAY],
+        *[(text, NotReachable, Message("BACKUP_REPOSITORY_UNREACHABLE", "cat")) for text in UNREACHABLE],
         ("Fatal: wrong password or no key found\n", NotReachable, Message("BACKUP_WRONG_PASSWORD")),
         (LOCKED, Locked, Message("BACKUP_REPOSITORY_LOCKED")),
         (LOCKED.replace("locked", "locked exclusively"), Locked, Message("BACKUP_REPOSITORY_LOCKED")),
@@ -117,10 +117,10 @@ AWAY = [
     ],
 )
 @pytest.mark.parametrize("as_object", [False, True])
-def test_what_a_complaint_means(monkeypatch, tmp_path, complaint, kind, meaning, as_object):
-    # 0.18 complains so where --json is asked for
+def test_classifies_known_errors(monkeypatch, tmp_path, complaint, kind, meaning, as_object):
+    # With --json, restic 0.18 reports errors in this format.
     text = json.dumps({"message_type": "exit_error", "code": 1, "message": complaint}, separators=(",", ":")) + "\n"
-    found, _called = with_answers(monkeypatch, tmp_path, (1, "", text if as_object else complaint))
+    found, _called = fake_restic(monkeypatch, tmp_path, (1, "", text if as_object else complaint))
     with pytest.raises(BackupFailed) as raised:
         found.call("cat", "config")
     assert type(raised.value) is kind and raised.value == meaning
@@ -132,9 +132,9 @@ def test_what_a_complaint_means(monkeypatch, tmp_path, complaint, kind, meaning,
     [
         (ABSENT[0], "unable to open config file: stat /srv/backup/config: no such file or directory"),
         (LOCKED, f"{LOCK}repository is already locked by PID 5 on h by root (UID 0, GID 0)"),
-        # the reason is ssh's
+        # ssh's line contains the cause.
         (
-            AWAY[4],
+            UNREACHABLE[4],
             "subprocess ssh: ssh: connect to host vault port 22: Connection refused; "
             "unable to open repository at sftp:vault:/x: unable to start the sftp session, error: EOF",
         ),
@@ -142,7 +142,7 @@ def test_what_a_complaint_means(monkeypatch, tmp_path, complaint, kind, meaning,
         (f"Fatal: {'x' * 400}", "x" * 300),
     ],
 )
-def test_the_words_of_a_complaint_that_matter(complaint, words):
+def test_extracts_relevant_error_lines(complaint, words):
     assert restic._complaint(restic._plain(complaint)) == words
 
 
@@ -154,68 +154,68 @@ def test_the_words_of_a_complaint_that_matter(complaint, words):
         (b"Fatal: The specified bucket does not exist\n", Message("BACKUP_BUCKET_MISSING")),
     ],
 )
-def test_a_repository_that_does_not_answer_is_not_waited_for(monkeypatch, tmp_path, complaint, sentence):
-    found, called = with_answers(monkeypatch, tmp_path, (None, "", complaint))
+def test_unresponsive_repository_times_out(monkeypatch, tmp_path, complaint, sentence):
+    found, called = fake_restic(monkeypatch, tmp_path, (None, "", complaint))
     with pytest.raises(NotReachable) as raised:
         found.call("cat", "config", seconds=9)
     assert raised.value == sentence and called.options[0]["timeout"] == 9
 
 
-def test_nobody_can_tell_whether_a_repository_is_there_that_is_away(monkeypatch, tmp_path):
+def test_existence_check_fails_for_unreachable_repository(monkeypatch, tmp_path):
     for answer, there in (((0, "{}", ""), True), ((1, "", ABSENT[0]), False)):
-        assert with_answers(monkeypatch, tmp_path, answer)[0].is_there() is there
-    for complaint in (AWAY[0], "Fatal: wrong password or no key found\n"):
+        assert fake_restic(monkeypatch, tmp_path, answer)[0].is_there() is there
+    for complaint in (UNREACHABLE[0], "Fatal: wrong password or no key found\n"):
         with pytest.raises(NotReachable):
-            with_answers(monkeypatch, tmp_path, (1, "", complaint))[0].is_there()
+            fake_restic(monkeypatch, tmp_path, (1, "", complaint))[0].is_there()
 
 
-def test_a_repository_is_made_once(monkeypatch, tmp_path):
+def test_init_tolerates_existing_repository(monkeypatch, tmp_path):
     again = "Fatal: create repository at /srv/backup failed: config file already exists\n\n"
-    assert with_answers(monkeypatch, tmp_path, (0, "created", ""))[0].make() is True
-    assert with_answers(monkeypatch, tmp_path, (1, "", again))[0].make() is False
+    assert fake_restic(monkeypatch, tmp_path, (0, "created", ""))[0].make() is True
+    assert fake_restic(monkeypatch, tmp_path, (1, "", again))[0].make() is False
     with raises(BackupFailed, "BACKUP_REPOSITORY_FULL"):
-        with_answers(monkeypatch, tmp_path, (1, "", "Fatal: create repository failed: no space left on device"))[
+        fake_restic(monkeypatch, tmp_path, (1, "", "Fatal: create repository failed: no space left on device"))[
             0
         ].make()
 
 
-# -- what restic is called with
+# -- Command lines
 
 
-def test_snapshots_are_those_of_a_series(monkeypatch, tmp_path):
-    found, called = with_answers(monkeypatch, tmp_path, (0, '[{"short_id":"1"},{"short_id":"2"}]\n', ""))
+def test_lists_snapshots_of_one_series(monkeypatch, tmp_path):
+    found, called = fake_restic(monkeypatch, tmp_path, (0, '[{"short_id":"1"},{"short_id":"2"}]\n', ""))
     assert found.snapshots("cache") == [{"short_id": "1"}, {"short_id": "2"}]
     assert called.commands[0][1:] == ["snapshots", "--host", "cache", "--tag", "redis", "--json"]
     for nothing in ("[]\n", "null\n", ""):
-        assert with_answers(monkeypatch, tmp_path, (0, nothing, ""))[0].snapshots("cache") == []
+        assert fake_restic(monkeypatch, tmp_path, (0, nothing, ""))[0].snapshots("cache") == []
 
 
-def test_each_line_that_is_printed_is_an_object(monkeypatch, tmp_path):
+def test_parses_json_lines_output(monkeypatch, tmp_path):
     printed = '{"message_type":"status"}\n\n{"message_type":"summary","snapshot_id":"4e00c3e7"}\n'
-    found, called = with_answers(monkeypatch, tmp_path, (0, printed, ""))
+    found, called = fake_restic(monkeypatch, tmp_path, (0, printed, ""))
     assert [each["message_type"] for each in found.objects("backup", "dump.rdb", cwd="/srv")] == ["status", "summary"]
     assert called.commands[0][1:] == ["backup", "dump.rdb", "--json"] and called.options[0]["cwd"] == "/srv"
 
 
-def test_no_secret_is_in_the_arguments(monkeypatch, tmp_path):
+def test_arguments_contain_no_secrets(monkeypatch, tmp_path):
     secrets = {"AWS_SECRET_ACCESS_KEY": "geheim-1", "SSH_AUTH_SOCK": "/geheim-2"}
     for name, text in (("repository.password", "geheim-3"), ("ssh.key", "geheim-4")):
         (tmp_path / name).write_text(text, encoding="utf-8")
     for repository in ("rest:https://u:geheim-5@vault/", "sftp://backup@vault//srv", "/srv/geheim-6"):
         where = {"repository": repository, "environment": secrets, "known_hosts": "geheim-7"}
-        found, called = with_answers(monkeypatch, tmp_path, (0, "", ""), **where)
+        found, called = fake_restic(monkeypatch, tmp_path, (0, "", ""), **where)
         found.call("backup", "dump.rdb")
         environment = called.options[0]["env"]
         assert called.commands[0][0] == "/usr/bin/restic" and "geheim" not in " ".join(called.commands[0])
         assert environment["RESTIC_REPOSITORY"] == repository and environment["AWS_SECRET_ACCESS_KEY"] == "geheim-1"
         assert environment["RESTIC_PASSWORD_FILE"] == str(tmp_path / "repository.password")
         assert environment["RESTIC_CACHE_DIR"].startswith(environment["TMPDIR"]) and "HOME" not in environment
-        # a question would be waited for
+        # A prompt would otherwise block the job.
         assert called.options[0]["stdin"] == subprocess.DEVNULL
 
 
-USUAL = "-F none -o BatchMode=yes -o UserKnownHostsFile=STATE/known_hosts -o ServerAliveInterval=15 "
-USUAL += "-o ServerAliveCountMax=4 -o ConnectTimeout=30"
+SSH_OPTIONS = "-F none -o BatchMode=yes -o UserKnownHostsFile=STATE/known_hosts -o ServerAliveInterval=15 "
+SSH_OPTIONS += "-o ServerAliveCountMax=4 -o ConnectTimeout=30"
 
 
 @pytest.mark.parametrize(
@@ -223,7 +223,7 @@ USUAL += "-o ServerAliveCountMax=4 -o ConnectTimeout=30"
     [
         ("sftp:backup@vault:/srv/cache", "-l backup vault"),
         ("sftp:vault:cache", "vault"),
-        # a path that begins with a number is no port
+        # A path that starts with a number is not a port.
         ("sftp:backup@vault:2222/cache", "-l backup vault"),
         ("sftp://backup@vault:2222//srv/cache", "-p 2222 -l backup vault"),
         ("sftp://vault//srv/cache", "vault"),
@@ -232,42 +232,45 @@ USUAL += "-o ServerAliveCountMax=4 -o ConnectTimeout=30"
     ],
 )
 @pytest.mark.parametrize("has_key", [False, True])
-def test_ssh_is_told_whom_to_reach_and_by_which_key(monkeypatch, tmp_path, repository, words, has_key):
+def test_builds_ssh_command_for_sftp_repository(monkeypatch, tmp_path, repository, words, has_key):
     if has_key:
         (tmp_path / "ssh.key").write_text("geheim", encoding="utf-8")
-    found, called = with_answers(monkeypatch, tmp_path, (0, "", ""), repository=repository)
+    found, called = fake_restic(monkeypatch, tmp_path, (0, "", ""), repository=repository)
     found.call("snapshots")
     key = f" -i {tmp_path}/ssh.key -o IdentitiesOnly=yes" if has_key else ""
-    command = f"sftp.command=ssh {USUAL}{key} {words} -s sftp".replace("STATE", str(tmp_path / "state"))
+    command = f"sftp.command=ssh {SSH_OPTIONS}{key} {words} -s sftp".replace("STATE", str(tmp_path / "state"))
     assert called.commands[0][1:] == ["-o", command, "snapshots"]
 
 
 @pytest.mark.parametrize("repository", ["/srv/sftp:backup", "s3:s3.example.net/b", "rest:https://vault/"])
-def test_another_carrier_needs_no_ssh(monkeypatch, tmp_path, repository):
-    found, called = with_answers(monkeypatch, tmp_path, (0, "", ""), repository=repository)
+def test_other_backends_get_no_ssh_option(monkeypatch, tmp_path, repository):
+    found, called = fake_restic(monkeypatch, tmp_path, (0, "", ""), repository=repository)
     found.call("snapshots")
     assert called.commands[0][1:] == ["snapshots"]
 
 
-# -- files that belonged to somebody else
+# -- Ownership errors
 
-OTHERS = "ignoring error for /dump.rdb: lchown /var/lib/x/dump.rdb: invalid argument\n"
+CHOWN_ERROR = "ignoring error for /dump.rdb: lchown /var/lib/x/dump.rdb: invalid argument\n"
 
 
 @pytest.mark.parametrize(
     ("complaint", "passes"),
     [
-        (f"{OTHERS}Fatal: There were 1 errors\n", True),
-        (f"{OTHERS}{OTHERS}Fatal: There were 2 errors\n", True),
-        # one of them is of another kind, or is not told
-        (f"{OTHERS}ignoring error for /dump.rdb: ciphertext verification failed\nFatal: There were 2 errors\n", False),
-        (f"{OTHERS}Fatal: There were 2 errors\n", False),
-        (f"{OTHERS}Fatal: unable to read\n", False),
+        (f"{CHOWN_ERROR}Fatal: There were 1 errors\n", True),
+        (f"{CHOWN_ERROR}{CHOWN_ERROR}Fatal: There were 2 errors\n", True),
+        # At least one error is of another kind or is not listed.
+        (
+            f"{CHOWN_ERROR}ignoring error for /dump.rdb: ciphertext verification failed\nFatal: There were 2 errors\n",
+            False,
+        ),
+        (f"{CHOWN_ERROR}Fatal: There were 2 errors\n", False),
+        (f"{CHOWN_ERROR}Fatal: unable to read\n", False),
         ("Fatal: There were 0 errors\n", True),
     ],
 )
-def test_a_restore_may_leave_who_owns_a_file_and_nothing_else(monkeypatch, tmp_path, complaint, passes):
-    found, _called = with_answers(monkeypatch, tmp_path, (1, "", complaint))
+def test_restore_ignores_only_ownership_errors(monkeypatch, tmp_path, complaint, passes):
+    found, _called = fake_restic(monkeypatch, tmp_path, (1, "", complaint))
     if passes:
         assert found.call("restore", "1") == ""
     else:
@@ -275,7 +278,7 @@ def test_a_restore_may_leave_who_owns_a_file_and_nothing_else(monkeypatch, tmp_p
             found.call("restore", "1")
 
 
-def test_no_other_verb_may_complain_of_owners(monkeypatch, tmp_path):
-    found, _called = with_answers(monkeypatch, tmp_path, (1, "", f"{OTHERS}Fatal: There were 1 errors\n"))
+def test_other_commands_fail_on_ownership_errors(monkeypatch, tmp_path):
+    found, _called = fake_restic(monkeypatch, tmp_path, (1, "", f"{CHOWN_ERROR}Fatal: There were 1 errors\n"))
     with pytest.raises(BackupFailed):
         found.call("backup", "1")

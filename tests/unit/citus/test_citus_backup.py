@@ -1,7 +1,4 @@
-"""What pgBackRest is told of a node and its repository, and what anybody may read of it.
-
-Which declarations are wrong is in cases/citus/inventory.
-"""
+"""Rendering the pgBackRest configuration. Validation cases are in cases/citus/inventory."""
 
 import configparser
 import subprocess
@@ -25,13 +22,13 @@ NODE = {
 
 
 def options(declared):
-    """Return {section: {name: value}} of the text of a file."""
+    """Render the configuration and parse it into {section: {name: value}}."""
     parser = configparser.RawConfigParser(delimiters="=")
     parser.read_string(backup.settings({"password": PASSWORD, **declared}, NODE))
     return {section: dict(parser[section]) for section in parser.sections()}
 
 
-def test_a_node_is_described_beside_the_repository_of_all():
+def test_renders_global_and_stanza_sections():
     found = options({"repository": S3, "keep": {"full": 4}})
     assert found["db1"] == {"pg1-path": "/srv/chat", "pg1-port": "6432", "pg1-socket-path": "/run/postgresql"}
     assert found["global"] == {
@@ -47,21 +44,21 @@ def test_a_node_is_described_beside_the_repository_of_all():
     }
 
 
-def test_what_is_kept_is_what_was_written():
+def test_renders_retention_options():
     kept = {"repo1-retention-full": "2", "repo1-retention-diff": "7"}
     assert kept.items() <= options({"repository": S3, "keep": {"full": 2, "differential": 7}})["global"].items()
-    # the repository of another environment is only read
+    # Another environment's repository is only read, so it has no retention.
     assert not [name for name in options({"repository": S3, "keep": {}})["global"] if "retention" in name]
 
 
-def test_a_boolean_is_a_letter_and_an_option_of_the_operator_wins():
+def test_renders_booleans_and_user_overrides():
     repository = {**S3, "bundle": False, "storage-verify-tls": False, "path": "/chat"}
     found = options({"repository": repository, "options": {"process-max": 4}})["global"]
     assert (found["repo1-bundle"], found["repo1-storage-verify-tls"], found["start-fast"]) == ("n", "n", "y")
     assert (found["repo1-path"], found["process-max"]) == ("/chat", "4")
 
 
-def test_sftp_goes_by_a_key_and_by_hosts_that_are_known():
+def test_sftp_uses_key_and_known_hosts_files():
     repository = {"type": "sftp", "sftp-host": "vault", "sftp-host-user": "chat"}
     found = options({"repository": repository, "ssh_key": "geheim-key", "known_hosts": "vault AAAA"})["global"]
     assert found["repo1-sftp-private-key-file"] == "/etc/x.ssh-key"
@@ -81,16 +78,16 @@ def test_sftp_goes_by_a_key_and_by_hosts_that_are_known():
         ({"type": "posix", "path": "/srv/backup"}, "posix:/srv/backup", "/srv/backup"),
     ],
 )
-def test_where_backups_go_is_shown_without_secrets(repository, shown, folder):
+def test_describes_repository_without_secrets(repository, shown, folder):
     assert backup.outline({"repository": repository, "password": PASSWORD}) == {"shown": shown, "folder": folder}
 
 
-def test_where_none_is_declared_no_folder_is_made():
+def test_no_directory_without_repository():
     assert backup.outline({})["folder"] == ""
 
 
-@pytest.mark.skipif(not Path(BINARY).exists(), reason="has no pgBackRest")
-def test_pgbackrest_takes_the_file(tmp_path):
+@pytest.mark.skipif(not Path(BINARY).exists(), reason="pgBackRest is not installed")
+def test_pgbackrest_accepts_rendered_config(tmp_path):
     declared = {"repository": {"path": str(tmp_path / "repository"), "bundle": True}, "password": PASSWORD}
     options_of_all = {"process-max": 2, "compress-type": "zst", "archive-push-queue-max": "1GiB"}
     settings = backup.settings({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)

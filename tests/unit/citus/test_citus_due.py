@@ -1,4 +1,4 @@
-"""Whether a run has something to do on a node, by what it observed there."""
+"""Deciding from its observed state whether a node needs changes."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import due as citus_due
@@ -27,13 +27,13 @@ NODE = {
 }
 
 
-def due(change=None, args=None, **parts):
+def detect_changes(change=None, args=None, **parts):
     return citus_due.is_due({"node": deep_merge(NODE, change or {}), **parts}, {**ARGS, **(args or {})})
 
 
-def test_a_node_that_is_as_it_should_be_is_left_alone():
-    assert due() is False
-    assert due(cluster={"differs": False}, tables={}) is False
+def test_converged_node_needs_no_changes():
+    assert detect_changes() is False
+    assert detect_changes(cluster={"differs": False}, tables={}) is False
 
 
 @pytest.mark.parametrize(
@@ -52,11 +52,11 @@ def test_a_node_that_is_as_it_should_be_is_left_alone():
     ],
     ids=str,
 )
-def test_each_difference_makes_a_node_due(change):
-    assert due(change)
+def test_detects_each_kind_of_drift(change):
+    assert detect_changes(change)
 
 
-def test_a_database_without_the_extension_or_those_who_read_it_differs():
+def test_detects_missing_extension_or_monitoring_role():
     assert citus_due.database_differs({**DATABASE, "extensions": {}}, "chat_app", [])
     assert not citus_due.database_differs({**DATABASE, "observers": []}, "chat_app", [])
     unknown = {name: value for name, value in DATABASE.items() if name != "observers"}
@@ -67,30 +67,30 @@ def test_a_database_without_the_extension_or_those_who_read_it_differs():
     ("installed", "held", "hold", "differs"),
     [
         ({"citus": True, "postgresql": False}, ["citus"], True, False),
-        # of the two packages one is missing
+        # One of the two packages is missing.
         ({"citus": True}, ["citus"], True, True),
         ({"citus": True, "postgresql": False}, ["citus", "postgresql"], True, True),
         ({"citus": True, "postgresql": False}, ["citus"], False, True),
         ({"citus": False, "postgresql": False}, ["citus", "postgresql"], False, False),
-        # one that is on hold and is none of ours
+        # An unrelated package is on hold.
         ({"citus": False, "postgresql": False, "other": True}, ["citus"], False, False),
     ],
 )
-def test_packages_that_are_missing_or_wrongly_held_differ(installed, held, hold, differs):
+def test_detects_missing_packages_and_wrong_holds(installed, held, hold, differs):
     installed = {name: {"hold": is_held} for name, is_held in installed.items()}
     apt = {"packages": ["citus", "postgresql"], "held": held, "hold": hold}
     assert citus_due.apt_differs(installed, apt) is differs
 
 
-def test_those_that_are_wrongly_held_are_named():
+def test_lists_packages_with_wrong_hold_state():
     installed = {"a": {"hold": True}, "b": {"hold": False}, "c": {"hold": True}}
     assert citus_due.wrongly_held(installed, ["a", "b"], False) == ["a"]
     assert citus_due.wrongly_held(installed, ["a", "b"], True) == ["b"]
 
 
 @pytest.mark.parametrize("part", ["cluster", "tables"])
-def test_a_coordinator_is_due_for_what_all_nodes_have_in_common(part):
-    assert due(**{part: {"differs": True}}) is True
+def test_coordinator_needs_changes_for_cluster_wide_drift(part):
+    assert detect_changes(**{part: {"differs": True}}) is True
 
 
 UNIT = "cistern-citus-backup-citus"
@@ -101,25 +101,28 @@ UNIT = "cistern-citus-backup-citus"
     [
         (False, [f"/etc/systemd/system/{UNIT}@.service"], True),
         (True, [f"/etc/systemd/system/{UNIT}@.service"], False),
-        # of another cluster of the machine, and of one whose name begins like this one
+        # Units of other clusters on the host, one of which shares the name prefix.
         (False, ["/etc/systemd/system/cistern-citus-backup-other@.service"], False),
         (False, [f"/etc/systemd/system/{UNIT}2@.service"], False),
         (False, [], False),
     ],
 )
-def test_a_node_is_due_for_backups_that_are_declared_no_more(declared, programs, is_due):
+def test_detects_leftover_backup_units(declared, programs, is_due):
     for state in ("present", "absent"):
         args = {"backup": "" if declared else UNIT, "state": state}
-        assert due({"facts": {"programs": programs}}, args) is is_due
+        assert detect_changes({"facts": {"programs": programs}}, args) is is_due
 
 
-def test_a_node_is_due_for_the_programs_of_its_backups():
-    assert due(node_backup={"differs": True}) is True and due(node_backup={"differs": False}) is False
+def test_detects_drift_in_backup_units():
+    assert (
+        detect_changes(node_backup={"differs": True}) is True
+        and detect_changes(node_backup={"differs": False}) is False
+    )
 
 
-def test_of_a_node_that_leaves_only_its_start_matters():
+def test_absent_node_needs_changes_only_if_it_starts_at_boot():
     leaves, starts = {"state": "absent"}, {"facts": {"files": [ARGS["start_file"]]}}
-    assert due({"differs": True}, leaves) is False
-    assert due({"facts": {"files": ["/etc/other"]}}, leaves) is False
-    assert due(starts, leaves) is True
-    assert due(starts) is False
+    assert detect_changes({"differs": True}, leaves) is False
+    assert detect_changes({"facts": {"files": ["/etc/other"]}}, leaves) is False
+    assert detect_changes(starts, leaves) is True
+    assert detect_changes(starts) is False

@@ -1,8 +1,8 @@
-"""What the check says of an inventory: each file of cases/citus/inventory is one case.
+"""Inventory validation. Each file in cases/citus/inventory is one case.
 
-`hosts` gives each node its variables, its `machine`, what was written where (`origins`), what cannot be evaluated
-(`broken`) and what it `lacks`; `common` are variables of all of them. The first host is the coordinator, or those in
-`coordinators`. `errors` and `warnings` are codes and values, in order.
+`hosts` gives each node its variables (`says`), `machine`, variable locations (`origins`), variables that fail to
+evaluate (`broken`) and unset variables (`lacks`). `common` applies to all nodes. The first host is the coordinator
+unless `coordinators` is given. `errors` and `warnings` list the expected codes and values in order.
 """
 
 import re
@@ -16,9 +16,9 @@ from messages import Message, codes_in, expected
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
 CASES = Cases("citus/inventory", "common", "coordinators", "errors", "warnings", hosts=HOST)
-USUAL = {"citus_password": "long enough for all", "citus_clients": ["192.0.2.0/24"]}
-# No series has lost a setting yet.
-GONE = {"citus.gone_setting": {"until": "13.1"}}
+DEFAULT_VARIABLES = {"citus_password": "long enough for all", "citus_clients": ["192.0.2.0/24"]}
+# A made-up setting, because no Citus series has removed one yet.
+REMOVED_SETTINGS = {"citus.gone_setting": {"until": "13.1"}}
 
 
 def nodes(case):
@@ -27,33 +27,33 @@ def nodes(case):
     found = []
     for name, host in hosts.items():
         host = host or {}
-        values = {**USUAL, **case.get("common", {}), **host.get("says", {})}
+        values = {**DEFAULT_VARIABLES, **case.get("common", {}), **host.get("says", {})}
         found.append(
             citus_node.Node(
                 name=name,
                 coordinates=name in coordinators,
                 machine=(host.get("machine", name), 22),
                 values={variable: value for variable, value in values.items() if variable not in host.get("lacks", [])},
-                origins={key_of(words): "hosts.yml:1" for words in host.get("origins", [])},
+                origins={parse_origin_key(words): "hosts.yml:1" for words in host.get("origins", [])},
                 broken=host.get("broken", {}),
             )
         )
     return found
 
 
-def key_of(words):
-    """A variable, or a setting in one of the layers: `citus_config work_mem`."""
+def parse_origin_key(words):
+    """Parse a variable name, or a layer and a setting such as `citus_config work_mem`."""
     return tuple(words.split()) if " " in words else words
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 25
 
 
 @CASES.each
-def test_check(path):
+def test_validation_matches_case_file(path):
     case = CASES.read(path)
-    known = {**citus_schema.settings(), **GONE}
+    known = {**citus_schema.settings(), **REMOVED_SETTINGS}
     errors, warnings = citus_inventory.check(nodes(case), citus_schema.options(), known)
     assert errors == expected(case.get("errors"))
     assert warnings == expected(case.get("warnings"))
@@ -69,7 +69,7 @@ def test_check(path):
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )
-def test_a_value_of_any_type_is_told_or_taken(variable, value):
+def test_validates_variable_of_any_type_without_crashing(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
     assert all(codes_in(text) for text in errors)
@@ -81,7 +81,7 @@ def test_a_value_of_any_type_is_told_or_taken(variable, value):
 
 @pytest.mark.parametrize("value", [None, 5, True, "", [], [None], {}, {1: 2}], ids=repr)
 @pytest.mark.parametrize("key", ["work_mem", "citus.shard_count", "port", 1, None, True, "shared_preload_libraries"])
-def test_a_setting_of_any_type_is_told_or_taken(key, value):
+def test_validates_setting_of_any_type_without_crashing(key, value):
     hosts = {"a": {"says": {"citus_config": {key: value}}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
     plain = value is None or isinstance(value, (bool, int, str)) or value == []
@@ -89,7 +89,7 @@ def test_a_setting_of_any_type_is_told_or_taken(key, value):
 
 
 @pytest.mark.parametrize("spec", [None, 5, "", [], {}, {1: 2}, {"type": []}, {"type": "local", 1: {}}], ids=repr)
-def test_a_table_of_any_type_is_reported(spec):
+def test_reports_malformed_table_entry(spec):
     hosts = {"a": {"says": {"citus_tables": {"messages": spec, 1: spec}}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
     assert [text for text in errors if re.search(r"citus_tables\b.*\bmessages\b", text)]
@@ -99,7 +99,7 @@ def test_a_table_of_any_type_is_reported(spec):
     "value", [None, 5, True, "", "x", [], [None], {}, {1: 2}, {"type": []}, {"type": {}}], ids=repr
 )
 @pytest.mark.parametrize("key", sorted(citus_schema.options()["citus_backup"]["options"]))
-def test_a_key_of_a_backup_of_any_type_is_told_or_taken(key, value):
+def test_validates_backup_key_of_any_type_without_leaking_password(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
     errors, _warnings = citus_inventory.check(nodes({"hosts": hosts}), citus_schema.options(), citus_schema.settings())
@@ -108,7 +108,7 @@ def test_a_key_of_a_backup_of_any_type_is_told_or_taken(key, value):
     assert errors or isinstance(value, kinds[citus_schema.options()["citus_backup"]["options"][key]["type"]])
 
 
-def test_an_installed_place_is_told_with_its_defaults():
+def test_endpoint_uses_defaults():
     [coordinator, worker] = nodes({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
     options = citus_schema.options()
     assert coordinator.endpoint(options) == {
@@ -133,5 +133,5 @@ def test_an_installed_place_is_told_with_its_defaults():
         ("15.0", None),
     ],
 )
-def test_postgresql_that_a_citus_takes(version, takes):
+def test_lists_supported_postgresql_versions(version, takes):
     assert citus_schema.takes(version) == takes

@@ -1,4 +1,4 @@
-"""Certificates of nodes that the operator has from somebody else: what is wrong with one, and who it is to others."""
+"""Validating externally issued node certificates, and the names that other nodes accept in them."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, schema
@@ -34,14 +34,14 @@ def node(folder, **values):
         ),
     ],
 )
-def test_what_is_wrong_with_one_is_told_before_a_host_is_touched(folder, more, wrong):
+def test_validates_externally_issued_certificate(folder, more, wrong):
     certificate(folder, "ca", host="db1", **more)
     errors, _warnings = inventory.check([node(folder, citus_password="long enough for all")], schema.options(), {})
     assert errors == ([wrong] if wrong else [])
 
 
-def test_names_of_nodes_count_where_another_ca_has_signed(folder):
-    """Also on the way back: the CA of before lies in trusted/ until nobody shows anything of it."""
+def test_accepts_node_names_if_an_external_ca_is_used(folder):
+    """This includes a previous external CA, which stays in trusted/ until its certificates are replaced."""
     one = node(folder, citus_certificate_names=["db1.example.org"])
     assert inventory.issued_names([one]) == []
     names = ["192.0.2.1", "db1", "db1.example.org"]

@@ -233,7 +233,7 @@ def test_formats_addresses_for_hba_and_certificates(address, network, name):
     ("rule", "line"),
     [
         ({"user": "ops", "address": "10.0.0.0/8"}, "hostssl   all   ops   10.0.0.0/8   scram-sha-256"),
-        # in the order of the columns, however it is written
+        # Columns are ordered regardless of the key order.
         (
             {"options": "map=ops", "method": "cert", "address": "10.0.0.0/8", "user": "ops,dba", "database": "chat"},
             "hostssl   chat   ops,dba   10.0.0.0/8   cert   map=ops",
@@ -266,7 +266,7 @@ PACKAGE = "postgresql-15-citus-13.2"
         ({PACKAGE: "13.2.1.citus-1"}, "13.2.2", f"{PACKAGE} 13.2.1.citus-1"),
         ({"postgresql-15-citus-12.1": "12.1.12.citus-1"}, "13.2", "postgresql-15-citus-12.1 12.1.12.citus-1"),
         ({"postgresql-15-citus": "14.4.0"}, "13.2", "postgresql-15-citus 14.4.0"),
-        # of another PostgreSQL, or no Citus
+        # Packages for another PostgreSQL version, and packages that are not Citus.
         ({"postgresql-16-citus-12.1": "12.1.12.citus-1", "postgresql-15": "15.20"}, "13.2", ""),
         ({"postgresql-15-citus-tools": "1.0"}, "13.2", ""),
     ],

@@ -62,13 +62,13 @@ def usual():
 
 
 def deep_merge(base, change):
-    """A mapping is laid over a mapping, null takes a node away; anything else replaces."""
+    """Merge mappings recursively. null removes a node, and any other value replaces the old one."""
     if not isinstance(base, dict) or not isinstance(change, dict):
         return change
-    laid = dict(base)
+    merged = dict(base)
     for key, value in change.items():
-        laid[SHORT.get(key, key)] = deep_merge(base.get(SHORT.get(key, key)), value)
-    return {key: value for key, value in laid.items() if value is not None or key not in SHORT.values()}
+        merged[SHORT.get(key, key)] = deep_merge(base.get(SHORT.get(key, key)), value)
+    return {key: value for key, value in merged.items() if value is not None or key not in SHORT.values()}
 
 
 def read(case):
@@ -82,12 +82,12 @@ def read(case):
     return want, deep_merge(have, case.get("have", {}))
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 30
 
 
 @CASES.each
-def test_plan(path):
+def test_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = read(case)
     untouched = copy.deepcopy((want, have))
@@ -108,7 +108,7 @@ def test_refusal_includes_every_reason():
     assert messages_in(citus_cluster.refusal(Refused(*reasons))) == [Message("CITUS_CHANGE_REFUSED"), first, second]
 
 
-def test_a_cluster_that_is_not_there_yet_is_all_steps():
+def test_new_cluster_registers_coordinator_and_all_workers():
     want, _have = read({})
     steps = [describe(step, names(want)) for step in plan(want, fresh(want))]
     assert steps == [
@@ -136,7 +136,7 @@ def test_diff_shows_the_nodes():
     assert set(before) - set(after) == {diff_line("w3")}
 
 
-def test_the_diff_tells_which_nodes_are_inactive_and_which_may_hold_shards():
+def test_diff_shows_inactive_nodes_and_shard_eligibility():
     want, have = read(
         {
             "want": {"nodes": {"w2": {"shards": False}, "w3": None}},
@@ -157,22 +157,22 @@ def test_the_diff_tells_which_nodes_are_inactive_and_which_may_hold_shards():
     ]
 
 
-def test_a_coordinator_that_holds_no_shards_stays_without():
+def test_coordinator_without_shards_stays_without_shards():
     want, have = read({})
     assert shown(afterwards(want, have), names(want)).splitlines()[0] == diff_line("c", group=0, takes=False)
 
 
-def test_a_coordinator_that_moves_is_shown_at_its_new_address_alone():
+def test_diff_shows_moved_coordinator_only_at_new_address():
     want, have = read({"have": {"nodes": {"c": None, "10.0.0.9 5432": COORDINATOR}}})
     workers = [diff_line(host) for host in ("w1", "w2", "w3")]
     assert shown(afterwards(want, have), names(want)).splitlines() == [diff_line("c", group=0), *workers]
 
 
-# -- the moves, while they are under way
+# -- Running shard moves
 
 
 class Ended(Exception):
-    """What a module says at its end."""
+    """Raised in place of fail_json, with the module's result."""
 
 
 class Module:
@@ -184,7 +184,7 @@ class Module:
 
 @pytest.fixture
 def server(monkeypatch):
-    """A server that has what a test says, and does as it is told; returns what was done."""
+    """Fake a cluster in which w3 is being drained. Return (want, list of recorded actions)."""
     done = []
     monkeypatch.setattr(citus_sql, "run", lambda _c, text, values=None: done.append((text.split("(")[0][-20:], values)))
     monkeypatch.setattr(citus_moves, "start", lambda *_args, **_more: done.append(("start", None)))
@@ -203,7 +203,7 @@ def failing(monkeypatch, progress):
     monkeypatch.setattr(citus_moves, "progress", lambda *_args: {**now, **progress})
 
 
-def test_a_run_returns_while_shards_move(monkeypatch, server):
+def test_returns_progress_while_shards_move(monkeypatch, server):
     want, done = server
     failing(monkeypatch, {})
     result = citus_node.take(Module(), None, {**want, "poll": 0})
@@ -224,7 +224,7 @@ def test_a_run_returns_while_shards_move(monkeypatch, server):
         ({"state": "cancelled"}, 10, Message("CITUS_MOVE_CANCELLED", 7, "cancelled")),
     ],
 )
-def test_moves_that_fail_are_ended_and_the_node_holds_shards_again(monkeypatch, server, progress, seconds, error):
+def test_failed_move_cancels_drain(monkeypatch, server, progress, seconds, error):
     want, done = server
     failing(monkeypatch, progress)
     with pytest.raises(Ended) as ended:
@@ -233,12 +233,12 @@ def test_moves_that_fail_are_ended_and_the_node_holds_shards_again(monkeypatch, 
     assert done == [(SHORT["w3"], False), ("start", None), ("stop", None), (SHORT["w3"], True)]
 
 
-def test_a_failed_task_is_told_without_what_led_to_it():
-    says = "ERROR: ERROR:  logical decoding requires\n wal_level\nCONTEXT:  while executing command on 10.0.0.11:5432"
-    assert citus_moves.reason(says) == "logical decoding requires wal_level"
+def test_task_error_omits_context():
+    error = "ERROR: ERROR:  logical decoding requires\n wal_level\nCONTEXT:  while executing command on 10.0.0.11:5432"
+    assert citus_moves.reason(error) == "logical decoding requires wal_level"
 
 
-def test_runs_of_one_task_are_told_as_one():
+def test_merges_results_of_repeated_polls():
     first = {"steps": ["add w1", "wait"], "changed": True, "diff": [1], "moving": {"message": "1 of 4"}}
     second = {"steps": ["wait", "remove w3"], "changed": False, "notes": ["x"], "diff": []}
     assert joined(joined({"steps": [], "changed": False}, first), second) == {
@@ -249,7 +249,7 @@ def test_runs_of_one_task_are_told_as_one():
     }
 
 
-def test_the_coordinator_of_a_new_cluster_holds_no_shards():
+def test_coordinator_of_new_cluster_holds_no_shards():
     want, _have = read({})
     nodes = afterwards(want, fresh(want))
     assert [endpoint for endpoint, node in nodes.items() if not node["takes"]] == [SHORT["c"]]

@@ -15,20 +15,20 @@ from test_citus_node import SHORT, deep_merge, read
 CASES = Cases("citus/rebalance", "want", "have", "steps", "refused")
 
 
-def usual():
+def make_balanced_state():
     want, have = read({})
     nodes = [want["coordinator"], *want["nodes"]]
     return {"stop": False, "shard_transfer_mode": "auto", "nodes": nodes}, {**have, "moves": []}
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 10
 
 
 @CASES.each
-def test_plan(path):
+def test_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = usual()
+    want, have = make_balanced_state()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     for move in have["moves"]:
         move.update({end: SHORT[move[end]] for end in ("from", "to")})
@@ -40,8 +40,8 @@ def test_plan(path):
         assert [describe(step, names(want)) for step in plan(want, have)] == expected(case["steps"])
 
 
-def test_what_each_node_holds_is_told():
-    want, have = usual()
+def test_reports_shards_of_each_node():
+    want, have = make_balanced_state()
     have["shards"][SHORT["w2"]] = {"count": 0, "bytes": None}
     found = evenness(have, names(want))
     assert found == [
@@ -49,11 +49,11 @@ def test_what_each_node_holds_is_told():
     ]
 
 
-# -- how far the moves are
+# -- Progress
 
 
-def server(monkeypatch, state, tasks, copied=()):
-    """A server that answers what a job, its tasks and their copies are."""
+def fake_job(monkeypatch, state, tasks, copied=()):
+    """Fake the queries for a job's state, its tasks and the running copies."""
     monkeypatch.setattr(citus_moves.citus_sql, "value", lambda *_args: state)
     answers = {"pg_dist_background_task": tasks, "get_rebalance_progress": copied}
 
@@ -67,7 +67,7 @@ def task(status, tries=0, message=""):
     return {"status": status, "tries": tries, "message": message}
 
 
-def test_what_is_copied_is_told(monkeypatch):
+def test_progress_describes_running_copy(monkeypatch):
     copy = {
         "tables": ["public.messages"],
         "source": SHORT["w1"],
@@ -75,7 +75,7 @@ def test_what_is_copied_is_told(monkeypatch):
         "bytes": 2**30,
         "copied": 2**29,
     }
-    server(monkeypatch, "running", [task("done"), task("running"), task("blocked")], [copy])
+    fake_job(monkeypatch, "running", [task("done"), task("running"), task("blocked")], [copy])
     now = citus_moves.progress(None, 7, {SHORT["w1"]: "w1", SHORT["w3"]: "w3"})
     assert (now["done"], now["total"], now["failed"]) == (1, 3, "")
     assert now["message"] == Message("CITUS_MOVE_PROGRESS", [1, 3], "messages", ["w1", "w3"], ["512 MB", "1024 MB"])
@@ -85,13 +85,13 @@ def test_what_is_copied_is_told(monkeypatch):
     ("status", "tries", "failed"),
     [("runnable", 1, ""), ("running", 2, ""), ("runnable", 3, "no room"), ("error", 1, "no room"), ("done", 3, "")],
 )
-def test_a_move_that_fails_again_and_again_is_given_up(monkeypatch, status, tries, failed):
-    server(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
+def test_gives_up_on_repeatedly_failing_move(monkeypatch, status, tries, failed):
+    fake_job(monkeypatch, "running", [task(status, tries, "ERROR: no room")])
     now = citus_moves.progress(None, 7, {})
     assert now["failed"] == failed
     assert status == "done" or now["message"] == Message("CITUS_MOVE_PROGRESS", [0, 1, tries], "no room")
 
 
-def test_a_job_that_is_done_is_not_waited_for(monkeypatch):
-    server(monkeypatch, "finished", [task("done")])
+def test_wait_returns_immediately_for_finished_job(monkeypatch):
+    fake_job(monkeypatch, "finished", [task("done")])
     assert citus_moves.wait(None, 7, 0, 0, {}) is None

@@ -1,4 +1,4 @@
-"""What the verb of a removal takes away, and which requests it refuses."""
+"""Resolving and validating the target of a removal."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
@@ -20,7 +20,7 @@ def cluster():
 @pytest.mark.parametrize(
     ("target", "gone"), [("db2", ["db2"]), ("chat", ["db1", "db2", "db3"]), ("db1", []), ("db9", []), ("", [])]
 )
-def test_what_leaves(target, gone):
+def test_selects_hosts_to_remove(target, gone):
     assert citus_removal.leaving(cluster(), OPTIONS, target) == gone
 
 
@@ -35,27 +35,27 @@ CHOICES = ("db2, db3", "chat")
         ("db9", Message("CITUS_REMOVE_TARGET_UNKNOWN", "citus_remove", "db9", *CHOICES)),
     ],
 )
-def test_a_wrong_request_is_refused(target, error):
+def test_rejects_invalid_target(target, error):
     assert list(citus_removal.problems(cluster(), OPTIONS, target)) == [error]
 
 
 @pytest.mark.parametrize("target", ["db3", "chat"])
-def test_a_right_request_is_not(target):
+def test_accepts_worker_or_database_as_target(target):
     assert list(citus_removal.problems(cluster(), OPTIONS, target)) == []
 
 
-def test_a_cluster_of_one_node_leaves_by_its_database():
+def test_removes_single_node_cluster_by_database_name():
     alone = cluster()[:1]
     assert citus_removal.leaving(alone, OPTIONS, "chat") == ["db1"]
     [error] = citus_removal.problems(alone, OPTIONS, "db9")
     assert error == Message("CITUS_REMOVE_TARGET_UNKNOWN", "db9", "chat")
 
 
-def test_where_there_is_no_cluster_nothing_leaves():
+def test_removes_nothing_without_a_cluster():
     assert citus_removal.leaving([], OPTIONS, "db2") == []
     assert list(citus_removal.problems([], OPTIONS, "db2")) == []
 
 
-def test_a_name_of_nobody_leaves_nothing_where_there_are_nodes():
+def test_null_target_is_reported_as_missing():
     assert citus_removal.leaving(cluster(), OPTIONS, None) == []
     assert list(citus_removal.problems(cluster(), OPTIONS, None)) == [Message("VAR_MISSING", "citus_remove", *CHOICES)]

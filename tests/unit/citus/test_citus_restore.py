@@ -1,4 +1,4 @@
-"""What a restore does on a node, in each phase, and after a run that was killed: with folders, a unit and programs."""
+"""The phases of a restore on one node, including recovery from an interruption at any step."""
 
 import shutil
 
@@ -12,8 +12,8 @@ FORMER = "former"
 
 
 @pytest.fixture
-def made(tmp_path, monkeypatch):
-    """Return what makes a node anew."""
+def make_node(tmp_path, monkeypatch):
+    """Return a function that creates a fresh node."""
 
     def make():
         shutil.rmtree(tmp_path / "node", ignore_errors=True)
@@ -25,32 +25,32 @@ def made(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def node(made):
-    return made()
+def node(make_node):
+    return make_node()
 
 
-def test_nobody_notices_anything_before_the_servers_stop(node):
+def test_fetch_does_not_affect_clients(node):
     node.go("fetch")
     assert node.serves() and node.has() == ("now", ["noon"])
     [(verb, request)] = node.requests
     assert verb == "fetch" and {**request, **PLAN} == request and request["source"] == {}
 
 
-def test_all_of_it(node):
+def test_restore_swaps_data_and_admits_clients(node):
     node.go("fetch", "close")
     assert (node.active, node.hba, (node.state / journal.CLOSED).exists()) == (False, "closed", True)
     node.go("replace")
     assert node.active and not node.serves() and node.has() == ("noon", ["now"])
     node.go("finish")
     assert node.serves() and node.has() == ("noon", ["now"])
-    # the backups of the node go on with what it has now
+    # Backups resume with the restored data.
     assert node.requests[-1] == ("stanza", {"upgrade": True})
 
 
-def test_a_run_that_is_killed_anywhere_is_finished_by_the_next(made):
+def test_rerun_completes_restore_interrupted_at_any_step(make_node):
     steps = 1
-    while (node := made()).kill(steps):
-        if node.restore().journal.get("state") != "done":  # what is left then is done by citus.yml
+    while (node := make_node()).kill(steps):
+        if node.restore().journal.get("state") != "done":  # Otherwise, citus.yml does the remaining work.
             node.go()
         assert node.serves() and node.has() == ("noon", ["now"]), steps
         steps += 1
@@ -58,30 +58,30 @@ def test_a_run_that_is_killed_anywhere_is_finished_by_the_next(made):
 
 
 @pytest.mark.parametrize("phases", [("fetch",), ("fetch", "close"), ("fetch", "close", "replace")], ids=len)
-def test_a_restore_that_cannot_go_on_is_taken_back(node, phases):
+def test_rolls_back_after_each_phase(node, phases):
     node.go(*phases)
-    node.go("take_back")
+    node.go("roll_back")
     assert node.serves() and node.has() == ("now", []) and list(node.state.iterdir()) == []
 
 
-def test_what_a_run_has_left_that_was_killed_anywhere_is_taken_back(made):
+def test_rolls_back_restore_interrupted_at_any_step(make_node):
     steps = 1
-    while (node := made()).kill(steps, "fetch", "close", "replace"):
-        node.go("take_back")
+    while (node := make_node()).kill(steps, "fetch", "close", "replace"):
+        node.go("roll_back")
         assert node.serves() and node.has() == ("now", []), steps
         steps += 1
     assert steps > 8
 
 
 @pytest.mark.parametrize("phases", [("fetch", "close"), ("fetch", "close", "replace")], ids=len)
-def test_one_that_is_killed_while_it_is_taken_back_goes_either_way(made, phases):
-    """The next run may be one that restores: then the node has the restored data, like the others."""
-    for then, has in ((["take_back"], ("now", [])), ([], ("noon", ["now"]))):
+def test_interrupted_rollback_can_be_repeated_or_restore_resumed(make_node, phases):
+    """If the next run is a restore, the node must end up with the restored data, like the other nodes."""
+    for then, has in ((["roll_back"], ("now", [])), ([], ("noon", ["now"]))):
         steps = 1
         while True:
-            node = made()
+            node = make_node()
             node.go(*phases)
-            if not node.kill(steps, "take_back"):
+            if not node.kill(steps, "roll_back"):
                 break
             node.go(*then, goes_on=True)
             assert node.serves() and node.has() == has, (then, steps)
@@ -89,48 +89,48 @@ def test_one_that_is_killed_while_it_is_taken_back_goes_either_way(made, phases)
         assert steps > 3
 
 
-def test_former_data_of_an_older_restore_is_not_taken_for_that_of_this_one(node):
+def test_rollback_ignores_previous_data_of_older_restore(node):
     node.go(point="noon")
     node.go("fetch", "close", point="evening")
-    node.go("take_back")
+    node.go("roll_back")
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_a_node_that_lets_clients_in_is_left_alone_by_a_run_that_goes_on(node):
+def test_resumed_restore_skips_finished_node(node):
     node.go()
     (node.data / "moment").write_text("noon, and what was written since", "utf-8")
     node.go(goes_on=True)
     assert node.has() == ("noon, and what was written since", ["now"]) and node.serves()
-    # another run may mean the same restore point again
+    # A new restore may select the same restore point again.
     node.go()
     assert node.has() == ("noon", ["noon, and what was written since", "now"])
 
 
-# -- former data
+# -- Previous data
 
 
-def test_former_data_comes_back_and_goes_again(node):
+def test_restoring_previous_data_twice_swaps_back(node):
     node.go(point="noon")
     for has in (("now", ["noon"]), ("noon", ["now"])):
         node.go(point=FORMER)
         assert node.has() == has and node.serves()
 
 
-def test_former_data_stays_where_it_was_when_it_is_taken_back(node):
+def test_rollback_keeps_previous_data_in_place(node):
     node.go(point="noon")
     node.go("fetch", "close", "replace", point=FORMER)
-    node.go("take_back")
+    node.go("roll_back")
     assert node.has() == ("noon", ["now"]) and node.serves()
 
 
-def test_where_there_is_no_former_data_nothing_changes(node):
+def test_refuses_to_restore_missing_previous_data(node):
     with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
     assert node.serves() and node.has() == ("now", [])
 
 
-def test_where_that_of_the_last_restore_is_deleted_none_of_an_older_one_comes_back(node):
-    """The other nodes would go to another moment."""
+def test_deleted_previous_data_is_not_replaced_by_older_data(node):
+    """The other nodes would return to a different point in time."""
     node.go(point="noon")
     node.go(point="evening")
     shutil.rmtree(node.restore().journal["former"])
@@ -139,11 +139,11 @@ def test_where_that_of_the_last_restore_is_deleted_none_of_an_older_one_comes_ba
         node.go(point=FORMER)
 
 
-# -- what is refused, and what is thrown away
+# -- Cleanup and backups
 
 
 @pytest.mark.parametrize("point", ["evening", FORMER])
-def test_what_was_fetched_for_another_point_is_thrown_away(node, point):
+def test_discards_data_fetched_for_another_point(node, point):
     node.go(point="noon")
     node.go("fetch", point="morning")
     assert node.has() == ("noon", ["morning", "now"])
@@ -151,7 +151,7 @@ def test_what_was_fetched_for_another_point_is_thrown_away(node, point):
     assert node.has() == ("noon", ["evening", "now"] if point == "evening" else ["now"])
 
 
-def test_clients_stay_in_where_backups_cannot_go_on(node):
+def test_admits_clients_even_if_backups_cannot_resume(node):
     node.go("fetch", "close", "replace")
     node.fails["stanza"] = Refused("the repository does not answer")
     [where, why] = node.restore().finish("secret")

@@ -1,4 +1,4 @@
-"""What the modules of backups and restores return: a problem is an answer, until nobody can take anything back."""
+"""Results of the citus_restore and citus_backup modules. Restore errors are returned while a rollback is possible."""
 
 import types
 
@@ -14,10 +14,10 @@ UNIT = "cistern-citus-backup-citus"
 
 
 class Ended(Exception):
-    """The module has ended, with this result."""
+    """Raised in place of exit_json or fail_json, with the module's result."""
 
 
-def ends(failed):
+def fake_exit(failed):
     def end(**result):
         raise Ended({"failed": failed, **result})
 
@@ -26,12 +26,14 @@ def ends(failed):
 
 @pytest.fixture
 def module(monkeypatch, tmp_path):
-    """Return what runs a module: module(which, check, **options) -> its result; `run` stands for the programs."""
+    """Return a function (module, check, **options) that runs a module and returns its result."""
 
     def run(which, check=False, **options):
         given = {"node": NODE, "unit": UNIT, "state": str(tmp_path), "plan": PLAN, **options}
         params = {name: given.get(name, spec.get("default")) for name, spec in which.SPEC.items()}
-        fake = types.SimpleNamespace(params=params, check_mode=check, exit_json=ends(False), fail_json=ends(True))
+        fake = types.SimpleNamespace(
+            params=params, check_mode=check, exit_json=fake_exit(False), fail_json=fake_exit(True)
+        )
         monkeypatch.setattr(which, "AnsibleModule", lambda **_: fake)
         monkeypatch.setattr(which.os, "umask", lambda _mask: None)
         with pytest.raises(Ended) as ended:
@@ -43,7 +45,7 @@ def module(monkeypatch, tmp_path):
 
 @pytest.fixture
 def programs(monkeypatch):
-    """Return the requests that the programs get; `answer` is what they return or raise."""
+    """Fake the backup jobs. `requests` records the calls, and `answer` is returned or raised."""
     found = types.SimpleNamespace(requests=[], answer={"points": [], "backups": {}, "text": "done"})
 
     def run(_self, verb, request=None):
@@ -59,7 +61,7 @@ def programs(monkeypatch):
 
 @pytest.fixture
 def phases(monkeypatch):
-    """Return the phases that were taken; `fails` is {phase: exception}, `problems` are what is not whole."""
+    """Fake Restore. `taken` records the phases, `fails` is {phase: exception}, and prove() returns `problems`."""
     found = types.SimpleNamespace(taken=[], fails={}, problems=[], note="")
 
     class Restore:
@@ -79,7 +81,7 @@ def phases(monkeypatch):
     return found
 
 
-def test_what_there_is_to_restore_is_told_in_check_mode_too(module, programs):
+def test_observe_lists_restore_points_in_check_mode_too(module, programs):
     source = {"conf": "geheim"}
     for check in (False, True):
         found = module(citus_restore, check, phase="observe", source=source)
@@ -87,24 +89,24 @@ def test_what_there_is_to_restore_is_told_in_check_mode_too(module, programs):
     assert programs.requests == [("list", {"source": source})] * 2
 
 
-def test_a_repository_that_does_not_answer_is_no_end_of_what_is_on_the_nodes(module, programs):
+def test_observe_returns_journal_despite_unreachable_repository(module, programs):
     programs.answer = Refused("the repository does not answer")
     found = module(citus_restore, phase="observe")
     assert (found["away"], found["points"]) == ("the repository does not answer", []) and "journal" in found
 
 
-def test_each_phase_is_taken_by_itself(module, phases):
+def test_runs_only_requested_phase(module, phases):
     for phase in ("fetch", "close", "replace", "finish"):
         found = module(citus_restore, phase=phase, source={"conf": "x"}, password="secret")
         assert (found["changed"], found["problem"], len(found["steps"])) == (True, "", 1)
     assert phases.taken == [("fetch", {"conf": "x"}), ("close",), ("replace",), ("finish", "secret")]
 
 
-def test_check_mode_tells_the_same_steps_and_takes_none(module, phases):
+def test_check_mode_reports_same_steps_without_running_them(module, phases):
     for phase in ("fetch", "close", "replace", "prove", "finish"):
-        told = module(citus_restore, True, phase=phase)
+        reported = module(citus_restore, True, phase=phase)
         taken, phases.taken = phases.taken, []
-        assert told["steps"] == module(citus_restore, phase=phase)["steps"] and told["changed"] and taken == []
+        assert reported["steps"] == module(citus_restore, phase=phase)["steps"] and reported["changed"] and taken == []
         phases.taken = []
 
 
@@ -129,39 +131,39 @@ def test_check_mode_tells_the_same_steps_and_takes_none(module, phases):
         ),
     ],
 )
-def test_a_phase_is_told_as_what_it_does(module, plan, steps):
+def test_describes_each_phase(module, plan, steps):
     assert [module(citus_restore, True, phase=phase, plan=plan)["steps"] for phase in PHASES[1:4]] == [
         [s] for s in steps
     ]
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
-def test_what_cannot_be_done_is_told_to_the_play_which_goes_on(module, phases, phase):
+def test_phase_error_is_returned_without_failing(module, phases, phase):
     phases.fails[phase] = Refused("no room")
     found = module(citus_restore, phase=phase)
     assert (found["failed"], found["changed"], found["problem"]) == (False, False, Message("RESTORE_FAILED", "no room"))
 
 
-def test_a_cluster_that_is_not_whole_is_a_problem(module, phases):
+def test_verification_problems_are_returned(module, phases):
     phases.problems = ["db2 does not answer", "db3 does not answer"]
     assert module(citus_restore, phase="prove")["problem"] == "db2 does not answer; db3 does not answer"
 
 
-def test_where_something_came_up_everything_is_taken_back(module, phases):
+def test_finish_rolls_back_after_a_problem(module, phases):
     found = module(citus_restore, phase="finish", problems=["db2: no room"])
-    assert phases.taken == [("take_back",)] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
+    assert phases.taken == [("roll_back",)] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
     assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
-def test_where_others_have_let_clients_in_nothing_is_taken_back(module, phases):
-    """They would have the restored data, and this one that of before."""
+def test_refuses_rollback_after_other_nodes_admit_clients(module, phases):
+    """Those nodes would have the restored data, and this node the previous data."""
     found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "let_in": True})
     assert phases.taken == [] and found["failed"]
     assert found["msg"] == Message("RESTORE_FAILED", "db2: no room", "RESTORE_ROLLBACK_REFUSED", "RESTORE_INCOMPLETE")
 
 
-def test_a_last_phase_that_fails_ends_the_play(module, phases):
-    for problems, phase in (([], "finish"), (["db2: no room"], "take_back")):
+def test_error_in_finish_fails_the_module(module, phases):
+    for problems, phase in (([], "finish"), (["db2: no room"], "roll_back")):
         phases.fails = {phase: Failed("the server does not answer")}
         found = module(citus_restore, phase="finish", problems=problems)
         assert (
@@ -170,12 +172,12 @@ def test_a_last_phase_that_fails_ends_the_play(module, phases):
         )
 
 
-def test_why_no_backups_go_on_is_a_note(module, phases):
-    phases.note = ["clients are in, and no backups go on: it is away"]
+def test_failure_to_resume_backups_is_a_note(module, phases):
+    phases.note = ["backups could not be resumed"]
     assert module(citus_restore, phase="finish")["notes"] == phases.note
 
 
-# -- a backup now
+# -- Manual backups
 
 
 @pytest.mark.parametrize(
@@ -186,17 +188,17 @@ def test_why_no_backups_go_on_is_a_note(module, phases):
         ({"verb": "point", "name": "noon"}, {"name": "noon"}),
     ],
 )
-def test_the_unit_of_the_timer_takes_the_backup(module, programs, options, request_of_it):
+def test_backup_module_starts_requested_job(module, programs, options, request_of_it):
     assert module(citus_backup, **options)["steps"] == ["done"]
     assert programs.requests == [(options["verb"], request_of_it)]
 
 
-def test_a_check_run_takes_no_backup(module, programs):
+def test_check_mode_takes_no_backup(module, programs):
     found = module(citus_backup, True, verb="point")
     assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 
 
-def test_a_backup_that_fails_says_where_to_look(module, programs):
+def test_failed_backup_points_to_journalctl(module, programs):
     programs.answer = Refused("the repository is full")
     found = module(citus_backup, verb="full")
     assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.answer, f"journalctl -u '{UNIT}@*'")

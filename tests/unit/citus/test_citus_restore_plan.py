@@ -1,8 +1,8 @@
-"""To which moment a cluster is restored, and by which backups: each file of cases/citus/restore is one case.
+"""Selecting the restore point and base backups. Each file in cases/citus/restore is one case.
 
-A case changes `usual`, three nodes with two restore points and a backup before each: `want` is {to, source, nodes} and
-`have` {points, backups, journals}, each by its name, and what is `gone` is not there. `steps` are {host: what it gets},
-`refused` are the errors.
+A case overrides three nodes with two restore points and a backup before each. `want` is {to, source, nodes}, and `have`
+is {points, backups, journals}, each keyed by name; the value `gone` removes an entry. `steps` is {host: expected plan},
+and `refused` lists the expected errors.
 """
 
 import copy
@@ -18,8 +18,8 @@ CASES = Cases("citus/restore", "want", "have", "steps", "refused")
 HOSTS = ("db1", "db2", "db3")
 
 
-def usual():
-    """The points noon and evening; each node has a backup an hour before each."""
+def make_default_state():
+    """Return (want, have) with the points noon and evening. Each node has a backup from an hour before each."""
     points = {
         name: {"at": at, "of": "db1", "nodes": {str(number): [host, 1, lsn, []] for number, host in enumerate(HOSTS)}}
         for name, at, lsn in (("evening", NOON + 21600, "0/8000000"), ("noon", NOON, "0/4000000"))
@@ -38,28 +38,28 @@ def usual():
     return {"to": "latest", "source": "", "nodes": nodes}, have
 
 
-def there(found):
+def drop_removed(found):
     return {name: each for name, each in found.items() if each != "gone"}
 
 
-def made(case):
+def build_arguments(case):
     """Return the arguments of plan()."""
-    want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(usual(), ("want", "have")))
-    points = [{"name": name, **each} for name, each in there(have["points"]).items()]
+    want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(make_default_state(), ("want", "have")))
+    points = [{"name": name, **each} for name, each in drop_removed(have["points"]).items()]
     found = {
         "away": have.get("away", ""),
         "points": sorted(points, key=lambda each: each["at"], reverse=True),
         "backups": {
-            stanza: [{"label": label, **each} for label, each in there(backups).items()]
-            for stanza, backups in there(have["backups"]).items()
+            stanza: [{"label": label, **each} for label, each in drop_removed(backups).items()]
+            for stanza, backups in drop_removed(have["backups"]).items()
         },
     }
-    nodes = [{"host": host, **each} for host, each in there(want["nodes"]).items()]
+    nodes = [{"host": host, **each} for host, each in drop_removed(want["nodes"]).items()]
     return want["to"], found, nodes, have["journals"], want["source"]
 
 
-def step(plan):
-    """Return what a node gets, as a sentence."""
+def summarize_plan(plan):
+    """Summarize a node's plan in the format of the case files."""
     if plan["point"] == restore.FORMER:
         return "former data"
     if "label" not in plan:
@@ -67,24 +67,24 @@ def step(plan):
     return f"{plan['point']} by {plan['label']} of {plan['stanza']} as group {plan['group']}"
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan(path):
+def test_plan_matches_case_file(path):
     case = CASES.read(path)
-    given = made(case)
+    given = build_arguments(case)
     untouched = copy.deepcopy(given)
     found = restore.plan(*given)
     assert found["errors"] == expected(case.get("refused"))
     if "refused" not in case:
-        assert {host: step(plan) for host, plan in found["nodes"].items()} == case["steps"]
+        assert {host: summarize_plan(plan) for host, plan in found["nodes"].items()} == case["steps"]
     assert given == untouched
 
 
-def test_a_node_is_told_where_all_of_them_are():
-    [_db1, db2, _db3] = restore.plan(*made({"want": {"nodes": {"db3": {"port": 6432}}}}))["nodes"].values()
+def test_node_plan_includes_all_node_addresses():
+    [_db1, db2, _db3] = restore.plan(*build_arguments({"want": {"nodes": {"db3": {"port": 6432}}}}))["nodes"].values()
     assert db2 == {
         "point": "evening",
         "label": "late",
@@ -105,13 +105,13 @@ def test_a_node_is_told_where_all_of_them_are():
         ({"db2": {"state": "fetched", "point": "noon"}}, False, False),
         ({"db2": {"state": "done", "point": "noon"}}, False, False),
         ({"db2": {"state": "closed", "point": "noon"}}, True, False),
-        # clients were let in at one, and not yet at the other
+        # One node admits clients already, and the other does not.
         ({"db1": {"state": "done", "point": "noon"}, "db2": {"state": "replaced", "point": "noon"}}, True, True),
         ({"db2": {"state": "replaced", "point": "former"}}, True, False),
     ],
 )
-def test_every_node_is_told_whether_a_restore_goes_on(journals, goes_on, let_in):
-    found = restore.plan(*made({"have": {"journals": journals}}))["nodes"]
+def test_every_plan_reports_whether_restore_is_resumed(journals, goes_on, let_in):
+    found = restore.plan(*build_arguments({"have": {"journals": journals}}))["nodes"]
     assert {(plan["goes_on"], plan["let_in"]) for plan in found.values()} == {(goes_on, let_in)} and len(found) == 3
 
 
@@ -124,7 +124,7 @@ def test_every_node_is_told_whether_a_restore_goes_on(journals, goes_on, let_in)
     ],
 )
 def test_refuses_unsuitable_disk_despite_confirmation(disk, errors):
-    arguments = made({})
+    arguments = build_arguments({})
     arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
     assert restore.plan(*arguments, "chat", "chat,db2")["errors"] == errors
 
@@ -136,19 +136,19 @@ def test_refuses_unsuitable_disk_despite_confirmation(disk, errors):
 )
 def test_shrunk_point_needs_confirmation(db2, db3, is_shrunk):
     before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
-    arguments = made({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
+    arguments = build_arguments({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
     assert restore.plan(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
     assert restore.plan(*arguments, "chat", "db1, chat")["errors"] == []
     assert ("noon" in restore.lines(arguments[1])[0]) == is_shrunk
 
 
-# -- what an operator reads
+# -- Listing
 
 
-def test_points_are_listed_that_a_backup_of_every_node_leads_to():
-    found = made({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
+def test_lists_only_points_with_base_backups_for_all_nodes():
+    found = build_arguments({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
     assert restore.lines(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
     none = [Message("RESTORE_NO_USABLE_POINTS")]
     assert restore.lines({"points": [], "backups": {}}) == none
-    assert restore.lines(made({"have": {"backups": {"db3": "gone"}}})[1]) == none
+    assert restore.lines(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none

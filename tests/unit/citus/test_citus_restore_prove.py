@@ -1,4 +1,4 @@
-"""When a restored cluster is whole: its nodes reach each other, nothing is left open there, and each table answers."""
+"""Verifying a restored cluster: node connections, prepared transactions and a query on each table."""
 
 import itertools
 import types
@@ -13,7 +13,7 @@ NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5
 
 @pytest.fixture
 def cluster(monkeypatch, tmp_path):
-    """Return a cluster that is whole, and what proves it; what a test puts into its lists comes up once for each."""
+    """Return a healthy fake cluster with prove(). Each item added to its lists causes one failure."""
     found = types.SimpleNamespace(refused=[], prepared=[], errors=[], ran=[])
     clock = itertools.count()
 
@@ -27,26 +27,23 @@ def cluster(monkeypatch, tmp_path):
         if "LIMIT 1" in statement and found.errors:
             raise client.Error(found.errors.pop())
 
-    for where, name, stand_in in (
-        (client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None)),
-        (client, "rows", rows),
-        (client, "run", run),
-        (apply.citus_health, "refused", lambda *_words: found.refused.pop() if found.refused else []),
-        (apply.time, "sleep", lambda _seconds: None),
-        (apply.time, "monotonic", lambda: next(clock)),
-    ):
-        monkeypatch.setattr(where, name, stand_in)
+    monkeypatch.setattr(client, "connect", lambda _where: types.SimpleNamespace(close=lambda: None))
+    monkeypatch.setattr(client, "rows", rows)
+    monkeypatch.setattr(client, "run", run)
+    monkeypatch.setattr(apply.citus_health, "refused", lambda *_words: found.refused.pop() if found.refused else [])
+    monkeypatch.setattr(apply.time, "sleep", lambda _seconds: None)
+    monkeypatch.setattr(apply.time, "monotonic", lambda: next(clock))
     found.prove = apply.Restore(NODE, types.SimpleNamespace(state=str(tmp_path)), {"point": "noon"}, {}).prove
     return found
 
 
-def test_a_cluster_is_whole_when_each_table_answers(cluster):
+def test_verification_queries_every_table(cluster):
     assert cluster.prove() == []
     assert cluster.ran[0].endswith("recover_prepared_transactions()")
     assert cluster.ran[1:] == ["SELECT 1 FROM messages LIMIT 1", 'SELECT 1 FROM "order" LIMIT 1']
 
 
-WHYS = [
+PROBLEMS = [
     ("refused", ["10.0.0.2 to 10.0.0.1"], Message("RESTORE_NODES_DISCONNECTED", "10.0.0.2 to 10.0.0.1")),
     (
         "prepared",
@@ -61,8 +58,8 @@ WHYS = [
 ]
 
 
-@pytest.mark.parametrize(("what", "found", "why"), WHYS)
-def test_what_is_only_late_is_waited_for(cluster, what, found, why):
+@pytest.mark.parametrize(("what", "found", "why"), PROBLEMS)
+def test_retries_transient_problems_and_reports_persistent_ones(cluster, what, found, why):
     getattr(cluster, what).extend([found] * 5)
     assert cluster.prove() == []
     getattr(cluster, what).extend([found] * 999)

@@ -1,4 +1,4 @@
-"""Two nodes go to one moment or stay at theirs, wherever a run is killed and whatever fails in the next one."""
+"""Two nodes never serve different points in time, regardless of interruptions and failures."""
 
 import shutil
 
@@ -21,7 +21,7 @@ WHERE = [{"host": host, "address": host, "port": 5432, "coordinates": host == "d
 
 
 class Cluster:
-    """Its nodes, and the playbook of a restore."""
+    """Fake nodes, and a simulation of the restore playbook."""
 
     def __init__(self, folder, monkeypatch):
         shutil.rmtree(folder, ignore_errors=True)
@@ -30,7 +30,7 @@ class Cluster:
         self.nodes = {host: Node(folder / host, self.steps) for host in HOSTS}
 
     def play(self, to):
-        """Go through all phases; return what came up."""
+        """Run all phases and return the problems."""
         journals = {host: journal.read(node.state) for host, node in self.nodes.items()}
         plan = restore.plan(to, FOUND, WHERE, journals)
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
@@ -52,7 +52,7 @@ class Cluster:
         return problems + ended
 
     def kill(self, steps, to):
-        """Whether the run was killed before this step."""
+        """Run a restore that is killed after `steps` steps. Return False if it finished first."""
         self.steps.left = steps
         try:
             self.play(to)
@@ -63,54 +63,54 @@ class Cluster:
         return False
 
     def moments(self):
-        """Return the moments at which clients find the nodes that let them in."""
+        """Return the points in time served by the nodes that admit clients."""
         return {node.has()[0] for node in self.nodes.values() if node.serves()}
 
-    def is_whole(self):
+    def is_consistent(self):
         return all(node.serves() for node in self.nodes.values()) and len(self.moments()) == 1
 
 
 @pytest.fixture
-def made(tmp_path, monkeypatch):
+def make_cluster(tmp_path, monkeypatch):
     return lambda: Cluster(tmp_path / "cluster", monkeypatch)
 
 
-def test_all_nodes_go_together(made):
-    cluster = made()
-    assert cluster.play("noon") == [] and cluster.is_whole() and cluster.moments() == {"noon"}
-    assert cluster.play("former") == [] and cluster.is_whole() and cluster.moments() == {"now"}
+def test_restores_all_nodes_to_same_point(make_cluster):
+    cluster = make_cluster()
+    assert cluster.play("noon") == [] and cluster.is_consistent() and cluster.moments() == {"noon"}
+    assert cluster.play("former") == [] and cluster.is_consistent() and cluster.moments() == {"now"}
 
 
 @pytest.mark.parametrize(("fails", "error"), [("fetch", Refused("no room")), ("start", RuntimeError("it ended"))])
-def test_where_one_cannot_no_other_does(made, fails, error):
-    cluster = made()
+def test_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails, error):
+    cluster = make_cluster()
     cluster.nodes["db2"].fails = {fails: error}
     found = cluster.play("noon")
     assert found[0] == f"db2: {error}"
     cluster.nodes["db2"].fails = {}
-    if fails == "start":  # its own data could not be started either
+    if fails == "start":  # Its previous data could not be started either.
         cluster.play("noon")
-    assert cluster.is_whole() and cluster.moments() == {"now" if fails == "fetch" else "noon"}
+    assert cluster.is_consistent() and cluster.moments() == {"now" if fails == "fetch" else "noon"}
 
 
-def test_the_next_run_brings_all_of_them_to_one_moment(made):
+def test_rerun_after_interruption_makes_nodes_consistent(make_cluster):
     steps = 1
-    while (cluster := made()).kill(steps, "noon"):
+    while (cluster := make_cluster()).kill(steps, "noon"):
         assert len(cluster.moments()) < 2, steps
-        assert cluster.play("latest") == [] and cluster.is_whole(), steps
+        assert cluster.play("latest") == [] and cluster.is_consistent(), steps
         steps += 1
     assert steps > 25
 
 
 @pytest.mark.parametrize("what", ["start", "prove"])
-def test_what_fails_in_the_next_run_parts_no_node_from_the_others(made, what):
+def test_failure_during_rerun_keeps_nodes_consistent(make_cluster, what):
     steps = 1
-    while (cluster := made()).kill(steps, "noon"):
+    while (cluster := make_cluster()).kill(steps, "noon"):
         cluster.nodes["db2"].fails = {"start": RuntimeError("it ended")} if what == "start" else {}
         cluster.lacks = ["nodes do not reach each other"] if what == "prove" else []
         cluster.play("latest")
         assert len(cluster.moments()) < 2, steps
         cluster.nodes["db2"].fails, cluster.lacks = {}, []
-        assert cluster.play("latest") == [] and cluster.is_whole(), steps
+        assert cluster.play("latest") == [] and cluster.is_consistent(), steps
         steps += 1
     assert steps > 25

@@ -1,4 +1,4 @@
-"""Which of the two roles of an application is in use, and what a change of its password does to them."""
+"""Determining the active application role, and rotating the password between the two roles."""
 
 import types
 
@@ -18,7 +18,7 @@ def have(*states):
 
 
 @pytest.mark.parametrize("role", ["chat_app", "a" * 62, "a" * 63])
-def test_the_second_role_has_a_name_that_the_server_takes(role):
+def test_second_role_name_fits_identifier_limit(role):
     first, second = citus_roles.names(role)
     assert first == role != second and len(second) <= 63
 
@@ -26,29 +26,29 @@ def test_the_second_role_has_a_name_that_the_server_takes(role):
 @pytest.mark.parametrize(
     ("states", "name", "following", "whole"),
     [
-        # never changed, as on the first day: the role alone
+        # Never rotated, so only the first role exists.
         ([NEW], "chat_app", "chat_app", True),
         ([OLD], "chat_app", "chat_app_b", False),
-        # after a change, and before the next one
+        # Between rotations.
         ([NONE, NEW], "chat_app_b", "chat_app_b", True),
         ([NONE, OLD], "chat_app_b", "chat_app", False),
         ([NEW, NONE], "chat_app", "chat_app", True),
-        # a change that is under way goes on with the same role
+        # An unfinished rotation continues with the same role.
         ([OLD, NEW], "chat_app_b", "chat_app_b", False),
         ([NEW, OLD], "chat_app", "chat_app", False),
         ([OLD, NONE], "chat_app", "chat_app_b", False),
-        # a change to another password is under way
+        # A rotation to a different password is unfinished.
         ([OLD, OLD], "chat_app", "", False),
         ([NONE], "chat_app", "chat_app", False),
-        # nodes act as the first one, whoever has the password
+        # Nodes connect as the first role, so it always needs LOGIN.
         ([{**NONE, "login": False}, NEW], "chat_app_b", "chat_app_b", False),
     ],
 )
-def test_the_passwords_say_which_role_is_in_use(states, name, following, whole):
+def test_derives_active_role_from_passwords(states, name, following, whole):
     assert citus_roles.state(ROLES, have(*states)) == {"name": name, "next": following, "whole": whole}
 
 
-def test_where_there_is_no_role_yet_none_is_in_use():
+def test_no_role_is_active_before_creation():
     assert citus_roles.state(ROLES, {}) is None
 
 
@@ -61,7 +61,7 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
     ("states", "role", "alone", "steps"),
     [
         ([], "chat_app", True, [CREATE_A, GIVE_A]),
-        # a node that joins after a change
+        # A node that joins after a rotation.
         ([], "chat_app_b", True, [CREATE_A, CREATE_B, GIVE_B]),
         ([OLD], "chat_app", True, [GIVE_A]),
         ([OLD], "chat_app_b", False, [CREATE_B, GIVE_B]),
@@ -72,11 +72,11 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
         ([{**NONE, "login": False}, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
     ],
 )
-def test_a_role_gets_the_password_beside_the_other_one_or_alone(states, role, alone, steps):
+def test_plans_password_change_with_or_without_revoking_old_one(states, role, alone, steps):
     assert [citus_roles.describe(step) for step in citus_roles.plan(ROLES, have(*states), role, alone)] == steps
 
 
-def test_a_password_is_known_by_what_the_server_keeps_of_it():
+def test_matches_password_against_scram_hash():
     kept = (
         "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY="
         ":wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="
@@ -89,14 +89,14 @@ def test_a_password_is_known_by_what_the_server_keeps_of_it():
 @pytest.mark.parametrize(
     ("states", "role", "steps"),
     [
-        # the data of before a change, whose application has the second one by now
+        # The data predates a rotation, and the application now uses the second role.
         ([OLD], "chat_app_b", [CREATE_B, GIVE_B, TAKE_A]),
-        # nobody knows as whom it logs in: as the data has it
+        # The current role is unknown, so the role in the restored data is used.
         ([NONE, OLD], "", [GIVE_B]),
         ([], "", [CREATE_A, GIVE_A]),
     ],
 )
-def test_restored_data_gets_the_login_of_now(monkeypatch, states, role, steps):
+def test_restored_data_gets_current_credentials(monkeypatch, states, role, steps):
     taken = []
     monkeypatch.setattr(citus_roles, "observe", lambda *_words: have(*states))
     monkeypatch.setattr(citus_roles, "apply", lambda _connection, step, *_words: taken.append(step))
@@ -105,20 +105,20 @@ def test_restored_data_gets_the_login_of_now(monkeypatch, states, role, steps):
 
 
 class Ended(Exception):
-    """What exit_json of a module does."""
+    """Raised in place of exit_json."""
 
 
 @pytest.mark.parametrize(
     ("restarted", "leaves", "seconds"),
     [
-        # one that connects for each request is not seen, and has the old password until it reads its .env
+        # A client that connects for each request is invisible, and uses the old password until it rereads its .env.
         (False, 0, 60),
         (True, 0, 10),
         (True, 20, 30),
         (True, 500, 60),
     ],
 )
-def test_the_old_password_lasts_for_all_of_the_time_unless_all_were_restarted(monkeypatch, restarted, leaves, seconds):
+def test_grace_period_ends_early_only_if_all_applications_restarted(monkeypatch, restarted, leaves, seconds):
     clock = [0]
     times = types.SimpleNamespace(
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)

@@ -64,12 +64,12 @@ def usual():
     return want, have
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 20
 
 
 @CASES.each
-def test_plan(path):
+def test_plan_matches_case_file(path):
     case = CASES.read(path)
     want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(usual(), ("want", "have")))
     untouched = copy.deepcopy((want, have))
@@ -83,7 +83,7 @@ def test_plan(path):
     assert (want, have) == untouched
 
 
-# -- the phases of the module
+# -- Module phases
 
 
 WRITE, RELOAD, RESTART, REPORT = ({"do": name} for name in ("write", "reload", "restart", "report"))
@@ -95,12 +95,12 @@ WRITE, RELOAD, RESTART, REPORT = ({"do": name} for name in ("write", "reload", "
         ([], False, []),
         ([WRITE, RELOAD], False, []),
         ([RESTART], False, [RESTART]),
-        # a file that follows from the version of the server, which an upgrade has changed
+        # An upgrade changed a file that depends on the server version.
         ([WRITE, RELOAD, RESTART], False, [WRITE, RESTART]),
         ([WRITE, RELOAD, RESTART], True, [RESTART]),
     ],
 )
-def test_the_phase_of_a_restart_takes_no_other_turn(steps, reports_only, taken):
+def test_restart_phase_runs_steps_only_if_restart_is_needed(steps, reports_only, taken):
     assert citus_server.restarting(steps, reports_only) == taken
 
 
@@ -124,7 +124,7 @@ def params(**change):
 @pytest.mark.parametrize(
     ("version", "has"), [(None, True), ((15, 20), True), ((15, 18), False)], ids=["fresh", "new", "old"]
 )
-def test_the_settings_follow_from_the_machine_and_the_installed_server(version, has):
+def test_settings_depend_on_hardware_and_installed_version(version, has):
     have = {"version": version, "facts": {"memory_mb": 1024, "cores": 2}}
     want = drift.wanted(params(layers=[{"work_mem": "1MB"}]), have)
     assert want["conf"]["content"] == "# header\n" + citus_settings.text(want["settings"])
@@ -134,6 +134,6 @@ def test_the_settings_follow_from_the_machine_and_the_installed_server(version, 
 
 
 @pytest.mark.parametrize(("phase", "restart"), [("observe", False), ("change", False), ("restart", True)])
-def test_only_one_phase_restarts(phase, restart):
+def test_only_restart_phase_allows_restart(phase, restart):
     have = {"version": (15, 20), "facts": {"memory_mb": 1024, "cores": 2}}
     assert drift.wanted(params(phase=phase), have)["restart"] is restart

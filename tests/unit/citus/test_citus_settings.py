@@ -1,4 +1,4 @@
-"""What a machine and its cluster make of the PostgreSQL settings: arithmetic, layers, and the text of the file."""
+"""Computing, overriding and rendering a node's PostgreSQL settings."""
 
 import re
 
@@ -20,19 +20,19 @@ def megabytes(text):
     return int(re.fullmatch(r"(\d+)MB", text)[1])
 
 
-# -- connections
+# -- Connections
 
 
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
-def test_a_node_has_room_for_its_clients_and_for_the_pools_of_all_nodes(nodes, clients):
+def test_max_connections_covers_clients_and_all_node_pools(nodes, clients):
     found = citus_settings.connections(cluster(nodes=nodes, clients=clients))
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
     assert found["citus.max_client_connections"] == clients
     assert found["max_prepared_transactions"] >= pools + clients
     assert found["citus.max_shared_pool_size"] >= citus_settings.LEAST_POOL
-    # a pool larger than what the clients of one node ask for would only cost memory
+    # A pool larger than one node's client limit would only waste memory.
     assert found["citus.max_shared_pool_size"] <= max(clients, citus_settings.LEAST_POOL)
 
 
@@ -40,32 +40,32 @@ def test_a_node_has_room_for_its_clients_and_for_the_pools_of_all_nodes(nodes, c
     ("nodes", "clients", "pool", "most"),
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
-def test_pools_shrink_where_there_are_many_nodes(nodes, clients, pool, most):
+def test_pools_shrink_as_node_count_grows(nodes, clients, pool, most):
     found = citus_settings.connections(cluster(nodes=nodes, clients=clients))
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
 
-def test_few_clients_sort_with_more_memory():
-    """One client in four sorts at once, of however few."""
+def test_fewer_clients_get_more_work_mem():
+    """work_mem assumes that one in four connections sorts at a time."""
     few = citus_settings.baseline({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
     assert (few["max_connections"], few["work_mem"]) == (171, "6MB")
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
-def test_a_node_that_joins_makes_the_others_restart_at_a_doubling_alone(nodes, more):
+def test_settings_change_only_when_node_capacity_doubles(nodes, more):
     few, many, next_one = (citus_settings.baseline(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1))
     assert few == many != next_one
 
 
-# -- memory
+# -- Memory
 
 
 @pytest.mark.parametrize("memory", [256, 1024, 4096, 65536, 262144])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
-def test_memory_stays_below_that_of_the_machine(memory, nodes):
+def test_memory_settings_fit_in_host_memory(memory, nodes):
     found = citus_settings.baseline({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
     shared, once = megabytes(found["shared_buffers"]), megabytes(found["maintenance_work_mem"])
-    # what every fourth client sorts at once
+    # Memory used if one in four connections sorts at a time.
     sorting = megabytes(found["work_mem"]) * found["max_connections"] // 4
     assert shared <= memory // 2 and once <= memory // 4
     assert shared + once < memory
@@ -87,18 +87,18 @@ def test_memory_stays_below_that_of_the_machine(memory, nodes):
         (262144, (65536, 196608, 2048, 64)),
     ],
 )
-def test_memory_of_some_machines(memory, sizes):
+def test_memory_settings_for_sample_hosts(memory, sizes):
     found = citus_settings.baseline({"memory_mb": memory, "cores": 2}, cluster())
     names = ("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem")
     assert tuple(megabytes(found[name]) for name in names) == sizes
 
 
-# -- background processes
+# -- Background workers
 
 
 @pytest.mark.parametrize("cores", [1, 2, 16, 128])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
-def test_there_are_processes_for_queries_and_moves_at_once(cores, nodes):
+def test_enough_workers_for_parallel_queries_and_shard_moves(cores, nodes):
     found = citus_settings.baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     moves = found["citus.max_background_task_executors"]
     assert 1 <= found["max_parallel_workers_per_gather"] <= found["max_parallel_workers"]
@@ -106,9 +106,9 @@ def test_there_are_processes_for_queries_and_moves_at_once(cores, nodes):
         found["max_worker_processes"]
         >= found["max_parallel_workers"] + found["max_logical_replication_workers"] + moves + 1
     )
-    # the receiving side of a move has an apply worker, and one that copies
+    # The target of a move needs an apply worker and a table sync worker.
     assert found["max_logical_replication_workers"] >= 2 * moves
-    # moves may all start from one node
+    # All moves may have the same source node.
     assert min(found["max_wal_senders"], found["max_replication_slots"]) >= moves * nodes
 
 
@@ -123,7 +123,7 @@ def test_there_are_processes_for_queries_and_moves_at_once(cores, nodes):
         (64, 60, 64, 4, 96, 266),
     ],
 )
-def test_processes_of_some_machines(cores, nodes, queries, of_one, processes, slots):
+def test_worker_settings_for_sample_hosts(cores, nodes, queries, of_one, processes, slots):
     found = citus_settings.baseline({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
     assert (found["max_parallel_workers"], found["max_parallel_workers_per_gather"]) == (queries, of_one)
     assert (found["max_worker_processes"], found["max_logical_replication_workers"]) == (processes, 12)
@@ -131,7 +131,7 @@ def test_processes_of_some_machines(cores, nodes, queries, of_one, processes, sl
     assert found["citus.max_background_task_executors"] == 4
 
 
-def test_a_machine_of_four_gigabytes_and_two_cores():
+def test_renders_all_settings_for_4gb_2_core_host():
     found = citus_settings.settings(MACHINE, cluster())
     assert citus_settings.text(found).splitlines() == [
         "checkpoint_completion_target = 0.9",
@@ -176,7 +176,7 @@ def test_a_machine_of_four_gigabytes_and_two_cores():
     ]
 
 
-# -- what only the toolkit may say
+# -- Managed settings
 
 
 @pytest.mark.parametrize(
@@ -197,12 +197,12 @@ def test_a_machine_of_four_gigabytes_and_two_cores():
         ((13, 99), False),
     ],
 )
-def test_output_plugins_are_allowed_where_the_server_knows_the_list(version, has):
+def test_sets_output_plugin_libraries_only_if_supported(version, has):
     found = citus_settings.computed(cluster(version=version))
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
-def test_computed_settings_are_those_of_the_node():
+def test_managed_settings_use_node_address_and_certificate():
     found = citus_settings.computed(cluster(port=6432))
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
@@ -211,27 +211,27 @@ def test_computed_settings_are_those_of_the_node():
     )
 
 
-def test_a_server_archives_where_there_is_somewhere_to_put_it():
+def test_enables_archiving_only_with_archive_command():
     assert not {"archive_mode", "archive_command"} & set(citus_settings.computed(cluster()))
     found = citus_settings.computed(cluster(archive_command="pgbackrest archive-push %p"))
     assert (found["archive_mode"], found["archive_command"]) == (True, "pgbackrest archive-push %p")
     assert {"archive_mode", "archive_command"} <= set(citus_inventory.OF_BACKUPS)
 
 
-def test_the_check_refuses_all_that_is_computed_and_nothing_of_the_baseline():
+def test_validation_rejects_managed_settings_but_not_baseline_settings():
     computed, baseline = citus_settings.computed(cluster()), citus_settings.baseline(MACHINE, cluster())
     assert set(computed) <= set(citus_inventory.COMPUTED)
     assert not set(baseline) & set(citus_inventory.COMPUTED)
     of_citus = {name for name in {*baseline, *citus_inventory.COMPUTED} if "." in name}
     assert of_citus <= set(citus_schema.settings())
-    # a series that lacks one of them could not be installed
+    # These settings must exist in every supported Citus series.
     assert all(citus_schema.settings()[name] == {} for name in of_citus)
 
 
-# -- layers
+# -- Layers
 
 
-def test_layers_are_laid_over_the_baseline_in_their_order():
+def test_layers_override_baseline_in_order():
     layers = [
         {"work_mem": "1MB", "max_wal_size": "1GB", "log_temp_files": 0},
         {"work_mem": "2MB", "max_wal_size": "2GB"},
@@ -243,24 +243,24 @@ def test_layers_are_laid_over_the_baseline_in_their_order():
     assert found["random_page_cost"] == 1.1
 
 
-def test_null_takes_a_setting_away_and_a_later_layer_brings_it_back():
+def test_null_removes_setting_and_later_layer_restores_it():
     assert "log_temp_files" not in citus_settings.merged(MACHINE, cluster(), [{"log_temp_files": None}])
     found = citus_settings.merged(MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}])
     assert found["log_temp_files"] == "1MB"
 
 
-def test_what_is_computed_wins():
+def test_layers_cannot_override_managed_settings():
     found = citus_settings.merged(MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}])
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
-def test_layers_stay_as_they_are():
+def test_merging_does_not_modify_layers():
     layer = {"work_mem": "1MB", "log_temp_files": None}
     citus_settings.merged(MACHINE, cluster(), [layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}
 
 
-# -- the file
+# -- File syntax
 
 
 @pytest.mark.parametrize(
@@ -293,23 +293,23 @@ def test_layers_stay_as_they_are():
         ([], "''"),
     ],
 )
-def test_a_value_is_spelled_as_the_configuration_file_takes_it(value, spelled):
+def test_quotes_values_for_postgresql_conf(value, spelled):
     assert citus_settings.quoted(value) == spelled
 
 
-def test_the_file_has_a_setting_a_line_in_the_order_of_their_names():
+def test_renders_one_setting_per_line_sorted_by_name():
     assert citus_settings.text({"work_mem": "4MB", "log_checkpoints": True, "citus.shard_count": 32}) == (
         "citus.shard_count = 32\nlog_checkpoints = on\nwork_mem = '4MB'\n"
     )
 
 
-def test_the_port_is_found_again_in_the_file():
-    """citus_server_state looks for this line, to reach a server whose port changes."""
+def test_renders_port_line_in_parsable_form():
+    """find_current_port() parses this line to reach a server whose port is changing."""
     lines = citus_settings.text(citus_settings.merged(MACHINE, cluster(port=6432), [])).splitlines()
     assert "port = 6432" in lines
 
 
-def test_a_server_logs_what_is_slow_and_what_it_waits_for():
+def test_baseline_logs_slow_queries_and_lock_waits():
     found = citus_settings.baseline(MACHINE, cluster(nodes=3))
     assert found["log_checkpoints"] is found["log_lock_waits"] is True
     assert all(found[name] not in (-1, "0", 0) for name in found if name.startswith("log_"))

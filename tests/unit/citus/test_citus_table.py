@@ -58,12 +58,12 @@ TABLE = {
 }
 
 
-def read(case):
+def load_case(case):
     """Return want and have of a case."""
     want, have = yaml.safe_load(WANT), yaml.safe_load(HAVE)
-    for laid, change in ((want, case.get("want", {})), (have, case.get("have", {}))):
+    for target, change in ((want, case.get("want", {})), (have, case.get("have", {}))):
         for name, value in change.items():
-            laid[name] = None if value is None else {**laid.get(name, {}), **value}
+            target[name] = None if value is None else {**target.get(name, {}), **value}
     tables = {}
     fresh = list(have) if case.get("fresh") == "every" else case.get("fresh", [])
     for oid, (name, table) in enumerate(have.items()):
@@ -82,14 +82,14 @@ def read(case):
     return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
 
 
-def test_there_are_cases():
+def test_finds_case_files():
     assert len(CASES) >= 35
 
 
 @CASES.each
-def test_plan(path):
+def test_plan_matches_case_file(path):
     case = CASES.read(path)
-    want, have = read(case)
+    want, have = load_case(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as found:
@@ -108,14 +108,14 @@ def test_plan(path):
     assert (want, have) == untouched
 
 
-def test_what_a_table_is_placed_with():
-    """With the first of its group; one that is the first lies alone, unless it lies where all do by default."""
+def test_colocates_tables_with_first_of_their_group():
+    """The first table of a group is colocated with `none`, or with `default` if nothing is declared."""
     case = {
         "fresh": "every",
         "want": {"devices": {"column": "device_id"}, "others": {"column": "device_id", "colocate_with": "devices"}},
         "have": {name: {"columns": {"device_id": "text"}} for name in ("devices", "others")},
     }
-    steps = [step for step in plan(*read(case)) if step["do"] == "distribute"]
+    steps = [step for step in plan(*load_case(case)) if step["do"] == "distribute"]
     assert [(step["table"], step["with"], step["shards"], step["column"]) for step in steps] == [
         ("public.users", "none", 8, "user_id"),
         ("public.unread", "public.users", None, "user_id"),
@@ -142,6 +142,6 @@ def row(method=None, model=None, colocation=None):
         (("n", "s", 7), "single-shard", False),
     ],
 )
-def test_what_the_catalog_calls_a_table(of_citus, kind, managed):
+def test_classifies_table_from_catalog_row(of_citus, kind, managed):
     table = _table(row(*of_citus))
     assert (table["type"], table["managed"]) == (kind, managed)
