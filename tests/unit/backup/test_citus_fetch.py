@@ -20,7 +20,7 @@ POINT = '{"at":1795870000,"nodes":{"1":["db2",1,"%s",[]]}}'
 
 
 @pytest.fixture
-def temporary_server(monkeypatch):
+def fake_server(monkeypatch):
     """Fake the temporary server. `counted` is its row count result; `settled` records the addresses it was given."""
     found = types.SimpleNamespace(counted=dict(COUNTED), settled=None)
 
@@ -51,7 +51,7 @@ def request(tmp_path, **more):
     return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
 
 
-def test_restores_exactly_to_requested_point(tmp_path, temporary_server):
+def test_restores_exactly_to_requested_point(tmp_path, fake_server):
     repository = Repository("db2")
     assert fetch.restored(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
     [(command, *options)] = repository.calls
@@ -64,10 +64,10 @@ def test_restores_exactly_to_requested_point(tmp_path, temporary_server):
         "--target=noon",
         "--type=name",
     ]
-    assert temporary_server.settled == {"1": ["10.0.0.2", 5432]}
+    assert fake_server.settled == {"1": ["10.0.0.2", 5432]}
 
 
-def test_fetch_returns_row_counts(tmp_path, temporary_server, monkeypatch):
+def test_fetch_returns_row_counts(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
     (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
     monkeypatch.setattr(fetch, "repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
@@ -81,11 +81,11 @@ def test_fetch_returns_row_counts(tmp_path, temporary_server, monkeypatch):
         ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
-def test_rejects_wrong_node_group_and_missing_shards(tmp_path, temporary_server, counted, why):
-    temporary_server.counted.update(counted)
+def test_rejects_wrong_node_group_and_missing_shards(tmp_path, fake_server, counted, why):
+    fake_server.counted.update(counted)
     with raises(BackupFailed, *why):
         fetch.restored(Job(tmp_path, Repository("db2")), Repository("db2"), request(tmp_path))
-    assert temporary_server.settled is None
+    assert fake_server.settled is None
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_rejects_wrong_node_group_and_missing_shards(tmp_path, temporary_server,
         (["backup.manifest.pgbackrest.tmp", "base/1"], False),
     ],
 )
-def test_interrupted_restore_resumes_or_starts_over(tmp_path, temporary_server, files, resumes):
+def test_interrupted_restore_resumes_or_starts_over(tmp_path, fake_server, files, resumes):
     for name in files:
         path = tmp_path / "restored" / name
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -115,7 +115,7 @@ def test_interrupted_restore_resumes_or_starts_over(tmp_path, temporary_server, 
 
 
 @pytest.fixture
-def run_verify(tmp_path, temporary_server, monkeypatch):
+def run_verify(tmp_path, fake_server, monkeypatch):
     """Return a function (points, backups, free, **fails) that verifies db2 and returns (message, restore call)."""
     (tmp_path / "data").mkdir()
     monkeypatch.setattr(nodes, "alone", lambda _job: contextlib.nullcontext(""))
