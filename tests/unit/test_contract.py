@@ -31,7 +31,7 @@ TEMPLATES = sorted({path for role in ROLES for path in role.glob("templates/**/*
 FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]
 OPTIONS = {role: role_files.options(role.name) for role in ROLES}
 # How the specification names the variable of a default that is not the role's own.
-WORDS = {"inventory_dir": "folder of the inventory"}
+WORDS = {"inventory_dir": "inventory(?:_dir)?"}
 PLAYBOOKS = sorted(path for path in ROOT.glob("playbooks/*.yml") if path.stem != "preflight")
 DOCUMENTED = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
 # The others only document an action.

@@ -221,7 +221,7 @@ argument_specs:
           - Everyone who runs this inventory needs access to it. Nobody else should have access.
           - A CA at the previous default, C(pki/citus), remains in use.
         type: path
-        default: .cistern-pki/citus below inventory_dir
+        default: .cistern-pki/citus in the inventory directory
       citus_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
