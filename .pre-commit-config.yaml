@@ -1,4 +1,4 @@
-# Runs the tools of .venv (`make setup`), so no hook is downloaded. `make test` is what counts; this is its fast part.
+# The fast subset of `make test`. The hooks use the tools in .venv (`make setup`), so nothing is downloaded.
 repos:
   - repo: local
     hooks:

@@ -1,5 +1,5 @@
 ---
-# A controller as an image, for ansible-navigator or AWX: `ansible-builder build`. The checkout is mounted into it.
+# Controller image for ansible-navigator or AWX. Build it with `ansible-builder build` and mount the checkout into it.
 version: 3
 images:
   base_image:
@@ -9,7 +9,7 @@ dependencies:
     package_pip: ansible-core>=2.19,<2.20
   ansible_runner:
     package_pip: ansible-runner>=2.4
-  # the dependencies of galaxy.yml
+  # Keep in sync with the dependencies in galaxy.yml.
   galaxy:
     collections:
       - {name: community.crypto, version: '>=3.0.0'}

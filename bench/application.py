@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""What the cache is worth to an application: `make up`, then `python bench/application.py`; writes docs/application.md.
+"""Measure the example application's latency with and without its cache, and update docs/application.md.
 
-The example of the lab answers some hundred people, and so does a second process of it, on the same host, which is told
-that there is no cache. They take turns, so that what else the machine does falls on both.
+Run `make up` first. Simulated users send requests to the application in the lab, and to a second process on the same
+host that has the cache disabled. The two alternate, so background load affects both equally.
 """
 
 import argparse
@@ -23,28 +23,28 @@ import httpx
 ROOT = Path(__file__).resolve().parents[1]
 sys.path += [str(ROOT / "examples/chat/tests"), str(ROOT / "tests/support")]
 
-from inventory import host_vars_of  # noqa: E402 - they lie on the path above
+from inventory import host_vars_of  # noqa: E402 - needs sys.path
 from people import Person, client_of, until  # noqa: E402
 
 PORT, OTHER = 8000, 8001
-# Conversations of each, and messages in each of them.
+# Conversations per user, and messages per conversation.
 PARTNERS, MESSAGES = 20, 40
 BEGIN, END = "<!-- written by `python bench/application.py` -->\n", "<!-- end of what it writes -->"
 PATHS = ("/conversations", "/unread-count", "/conversations/{user}/{partner}/messages")
-# The process that runs, with another .env and another port.
+# Start a copy of the running service on another port, with the cache disabled.
 WITHOUT = f"""
 set -e
 mkdir -p /srv/without && cp -a /srv/app/. /srv/without
 echo CACHE_ENABLED=false >> /srv/without/.env
 started=$(systemctl show --property ExecStart --value chat | sed 's/.*argv\\[\\]=//; s/ ;.*//')
 set -- $(echo "$started" | sed 's/--fd 3/--host 0.0.0.0 --port {OTHER}/')
-# what a run that was interrupted has left; mostly there is none
+# Stop a copy left by an interrupted run.
 systemctl stop without 2> /dev/null || true
 systemd-run --quiet --collect --unit without --uid chat --working-directory /srv/without "$@"
 """
 
 
-# Conversations as the application begins them.
+# Create the same rows as the application does for a new conversation.
 BEFRIEND = """
 DO $$ DECLARE one bigint; other bigint; made bigint; BEGIN
   FOR one, other IN VALUES {pairs} LOOP
@@ -59,41 +59,41 @@ END $$
 
 
 class Host:
-    """The first host of a group of the inventory."""
+    """The first host of an inventory group."""
 
     def __init__(self, inventory, group):
-        own = next(iter(host_vars_of(inventory, group, "app_example", ["app_"]).values()))
-        self.address, self.container = own["ansible_host"], own["lab_container"]
+        variables = next(iter(host_vars_of(inventory, group, "app_example", ["app_"]).values()))
+        self.address, self.container = variables["ansible_host"], variables["lab_container"]
 
     def run(self, *command, **options):
         subprocess.run([ROOT / "lab/podman", "exec", "--interactive", self.container, *command], check=True, **options)
 
 
 def befriend(people, database):
-    """Let each have conversations with those who come next."""
-    ids = [one.id for one in people]
-    pairs = [(one, ids[(at + by) % len(ids)]) for at, one in enumerate(ids) for by in range(1, PARTNERS // 2 + 1)]
+    """Create PARTNERS conversations for each user."""
+    ids = [user_id.id for user_id in people]
+    pairs = [(user_id, ids[(index + offset) % len(ids)]) for index, user_id in enumerate(ids) for offset in range(1, PARTNERS // 2 + 1)]
     text = BEFRIEND.format(pairs=", ".join(map(str, pairs)), messages=MESSAGES)
     database.run("runuser", "-u", "postgres", "--", "psql", "-qv", "ON_ERROR_STOP=1", "chat", input=text, text=True)
 
 
 async def ask_all(people, address, port, seconds, pause, found):
-    """Let each of them look at something every now and then; the times of the answers go into `found`.
+    """Send one request per user about every `pause` seconds, and append the latencies in ms to found[path].
 
-    They write what they ask by themselves: a library for it takes longer than the answer does.
+    Requests are written directly to the socket, because an HTTP library takes longer than the application does.
     """
-    until = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
 
-    async def look(index, one):
+    async def look(index, user):
         await asyncio.sleep(random.random() * pause)
         partner = people[(index + 1) % len(people)]
         reader, writer = await asyncio.open_connection(address, port)
-        while time.monotonic() < until:
+        while time.monotonic() < deadline:
             path = random.choice(PATHS)
-            words = f"GET {path.format(user=one.id, partner=partner.id)} HTTP/1.1\r\nHost: {address}\r\n"
-            words += f"Authorization: {one.headers['Authorization']}\r\n\r\n"
+            request = f"GET {path.format(user=user.id, partner=partner.id)} HTTP/1.1\r\nHost: {address}\r\n"
+            request += f"Authorization: {user.headers['Authorization']}\r\n\r\n"
             began = time.perf_counter()
-            writer.write(words.encode())
+            writer.write(request.encode())
             head = (await reader.readuntil(b"\r\n\r\n")).decode()
             await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
             found[path].append((time.perf_counter() - began) * 1000)
@@ -101,11 +101,11 @@ async def ask_all(people, address, port, seconds, pause, found):
             await asyncio.sleep(random.uniform(0.5, 1.5) * pause)
         writer.close()
 
-    await asyncio.gather(*[look(index, one) for index, one in enumerate(people)])
+    await asyncio.gather(*[look(index, user) for index, user in enumerate(people)])
 
 
 async def answers(url):
-    """Whether the application is there."""
+    """Return whether /health responds with 200."""
     try:
         async with client_of(url) as client:
             return (await client.get("/health")).status_code == 200
@@ -114,39 +114,39 @@ async def answers(url):
 
 
 async def measure(host, database, number, rounds, seconds, pauses):
-    """Return ({(pause, port, path): milliseconds}, the hit rate)."""
-    found = {key: [] for key in itertools.product(pauses, (PORT, OTHER), PATHS)}
+    """Return ({(pause, port, path): [latency in ms]}, cache hit ratio)."""
+    latencies = {key: [] for key in itertools.product(pauses, (PORT, OTHER), PATHS)}
     await until(lambda: answers(f"http://{host.address}:{OTHER}"))
     async with client_of(f"http://{host.address}:{PORT}") as client:
         people = [await Person.register(client) for _each in range(number)]
         befriend(people, database)
         before = (await client.get("/cache/stats")).json()["families"]
-        for each, pause, port in itertools.product(range(rounds + 1), pauses, (PORT, OTHER)):
-            times = {path: found[pause, port, path] for path in PATHS}
-            # the first round warms caches, connections and plans of both
-            await ask_all(people, host.address, port, seconds, pause, times if each else {path: [] for path in PATHS})
+        for round_number, pause, port in itertools.product(range(rounds + 1), pauses, (PORT, OTHER)):
+            times = {path: latencies[pause, port, path] for path in PATHS}
+            # The first round is discarded. It warms up caches, connections and query plans.
+            await ask_all(people, host.address, port, seconds, pause, times if round_number else {path: [] for path in PATHS})
         after = (await client.get("/cache/stats")).json()["families"]
     hits, misses = (
-        sum(after[name][what] - before.get(name, {what: 0})[what] for name in after) for what in ("hits", "misses")
+        sum(after[name][counter] - before.get(name, {counter: 0})[counter] for name in after) for counter in ("hits", "misses")
     )
-    return found, hits / (hits + misses)
+    return latencies, hits / (hits + misses)
 
 
 def table(found, rate, number, pauses):
-    head = ["asked for", "times a second", "median with the cache", "without", "factor", "95 of 100 with", "without"]
+    head = ["Endpoint", "Requests/s", "Median, cached", "Median, uncached", "Speedup", "p95, cached", "p95, uncached"]
     lines = ["| " + " | ".join(head) + " |", "|---|" + "---:|" * (len(head) - 1)]
     for pause, path in itertools.product(pauses, PATHS):
         both = found[pause, PORT, path], found[pause, OTHER, path]
-        one, other = map(statistics.median, both)
-        slow, slower = (statistics.quantiles(times, n=20)[-1] for times in both)
-        cells = [f"{one:.1f} ms", f"{other:.1f} ms", f"{other / one:.1f}", f"{slow:.1f} ms", f"{slower:.1f} ms"]
-        name, often = re.sub(r"{.*?}", "…", path), number / pause / len(PATHS)
-        lines.append(f"| `{name}` | {often:.0f} | {' | '.join(cells)} |")
+        cached, uncached = map(statistics.median, both)
+        cached_p95, uncached_p95 = (statistics.quantiles(times, n=20)[-1] for times in both)
+        cells = [f"{cached:.1f} ms", f"{uncached:.1f} ms", f"{uncached / cached:.1f}", f"{cached_p95:.1f} ms", f"{uncached_p95:.1f} ms"]
+        name, request_rate = re.sub(r"{.*?}", "…", path), number / pause / len(PATHS)
+        lines.append(f"| `{name}` | {request_rate:.0f} | {' | '.join(cells)} |")
     date = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d")
     lines += [
         "",
-        f"{number} people with {PARTNERS} conversations each; {sum(map(len, found.values()))} answers; {rate:.0%} of "
-        f"the keys were in the cache. {date}, {os.cpu_count()} cores for all hosts and all people.",
+        f"{number} users with {PARTNERS} conversations each; {sum(map(len, found.values()))} requests; "
+        f"cache hit ratio {rate:.0%}. Measured on {date}, with {os.cpu_count()} cores shared by all hosts and clients.",
     ]
     return "\n".join(lines) + "\n"
 
@@ -154,20 +154,18 @@ def table(found, rate, number, pauses):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--inventory", default="inventories/lab")
-    parser.add_argument("--people", type=int, default=200)
-    parser.add_argument(
-        "--pauses", type=float, nargs="+", default=[4, 1], help="seconds between two of their questions"
-    )
+    parser.add_argument("--users", type=int, default=200)
+    parser.add_argument("--pauses", type=float, nargs="+", default=[4, 1], help="seconds between a user's requests")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=float, default=15, help="of a round, with the cache and without")
+    parser.add_argument("--seconds", type=float, default=15, help="duration of each measurement")
     args = parser.parse_args()
     host, database = Host(args.inventory, "app"), Host(args.inventory, "citus_coordinator")
     try:
         host.run("sh", "-c", WITHOUT)
-        found = asyncio.run(measure(host, database, args.people, args.rounds, args.seconds, args.pauses))
+        found = asyncio.run(measure(host, database, args.users, args.rounds, args.seconds, args.pauses))
     finally:
         host.run("sh", "-c", "systemctl stop without; rm -r /srv/without")
-    text = table(*found, args.people, args.pauses)
+    text = table(*found, args.users, args.pauses)
     print(text)
     page = ROOT / "docs/application.md"
     before, begin, rest = page.read_text(encoding="utf-8").partition(BEGIN)

@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""What a backup of Redis costs a client of the primary: `python bench/backup.py`, on hosts that it makes and removes.
+"""Measure how much latency a Redis backup adds for a client of the primary.
 
-Three servers under Sentinel, and a host that takes the copies by SFTP. A client asks the primary at a steady rate, in
-turns while a backup is taken and for as long without one; each backup has values that the repository has not seen. All
-of it twice. First the machine of the primary has a core, and the others have the rest, as each machine has its own in
-production; so that other work on this machine is not measured, the primary and the client go before all else (SCHED_RR,
-as root alone). Then all hosts share all cores, and only the client goes first.
+Creates three servers under Sentinel and an SFTP repository host. A client sends requests at a constant rate, alternately
+during a backup and for the same time without one. Values are rewritten before each backup to prevent deduplication.
 
-Half an hour, so it is no part of `make bench`, on a machine of two cores or more that does nothing else. A whole run
-writes its figures into docs/redis-backup.md; any other only prints.
+There are two CPU layouts. In the first, the primary's host has a dedicated core, as in production, and both the primary
+and the client have real-time priority (SCHED_RR, requires root). In the second, all hosts share all cores and only the
+client has real-time priority.
 
-    python bench/backup.py --keys 10000 --rounds 2 --keep      few, and the hosts stay for another run
+Takes 30 minutes on an idle machine with at least two cores, so `make bench` does not include it. A run with default
+options updates docs/redis-backup.md; any other run only prints its results.
+
+    python bench/backup.py --keys 10000 --rounds 2 --keep      a short run that keeps the hosts
 """
 
 import argparse
@@ -28,24 +29,24 @@ import contenders as field
 
 sys.path[:0] = [str(field.ROOT / "tests/support"), str(field.ROOT / "collections")]
 
-import backups  # noqa: E402 - the line above makes them found
-import cache_report  # noqa: E402 - as above
-import instances  # noqa: E402 - as above
-from waiting import wait_for  # noqa: E402 - as above
+import backups  # noqa: E402 - needs sys.path
+import cache_report  # noqa: E402
+import instances  # noqa: E402
+from waiting import wait_for  # noqa: E402
 
 INVENTORY = field.INVENTORY / "backup.yml"
 NETWORK, SUBNET = "bench-backup", "10.213.15"
 LAB = field.ROOT / "lab/podman"
 LAST_CORE = os.cpu_count() - 1
 EVERY_CORE = f"0-{LAST_CORE}"
-# Cores of the machine of the primary, which the client has too, and those of all others. The limit is for the first.
-APART, SHARED = "a core of its own", "cores shared by all"
+# {layout: (cores of the primary's host and the client, cores of all other hosts)}. LIMIT applies to the first.
+APART, SHARED = "dedicated core", "shared cores"
 CORES = {APART: (str(LAST_CORE), f"0-{LAST_CORE - 1}"), SHARED: (EVERY_CORE, EVERY_CORE)}
 LIMIT = 0.05
 VALUE_BYTES = 100
 PAGE = field.ROOT / "docs/redis-backup.md"
 BEGIN, END = "<!-- written by bench/backup.py -->\n", "<!-- end of what bench/backup.py writes -->"
-# An account that may take files by SFTP, and nothing else.
+# Create an SFTP-only account for the repository.
 STORE = """
 id -u vault > /dev/null 2>&1 || useradd --home-dir /srv/vault --create-home --shell /usr/sbin/nologin vault
 install --mode 644 /home/ops/.ssh/authorized_keys /etc/ssh/vault_keys
@@ -56,13 +57,13 @@ systemctl reload ssh
 
 
 def inventory():
-    of_lab = "{{ lookup('ansible.builtin.file', __lab_state ~ '/%s') }}"
+    lab_file = "{{ lookup('ansible.builtin.file', __lab_state ~ '/%s') }}"
     backup = {
         "repository": f"sftp:vault@{SUBNET}.21:/srv/vault/cache",
         "password": field.PASSWORD,
-        "ssh_key": of_lab % "id_ed25519",
-        "known_hosts": of_lab % "known_hosts",
-        # they are taken here
+        "ssh_key": lab_file % "id_ed25519",
+        "known_hosts": lab_file % "known_hosts",
+        # The benchmark starts these jobs itself.
         "schedule": "yearly",
         "verify": "yearly",
     }
@@ -71,7 +72,7 @@ def inventory():
         "redis_mode": "sentinel",
         "redis_password": field.PASSWORD,
         "redis_sentinel_password": field.PASSWORD,
-        # a snapshot of the server's own would fall into one round and not into the next
+        # Automatic snapshots would disturb some rounds and not others.
         "redis_group_config": {"maxmemory": "1gb", "save": ""},
         "redis_backup": backup,
     }
@@ -89,7 +90,7 @@ def hosts(verb):
 
 
 def provision():
-    """Make the hosts, and return the three servers by name."""
+    """Create and provision the hosts, and return {name: Redis instance}."""
     field.write_json(INVENTORY, inventory())
     hosts("up")
     subprocess.run([LAB, "exec", f"cistern-{NETWORK}-store1", "sh", "-ec", STORE], check=True)
@@ -101,7 +102,7 @@ def provision():
 
 
 class Deployment:
-    """The servers, a client at their primary, and their backups: the first replica by name is copied."""
+    """The servers, a client of the primary, and the backup job, which runs on the first replica by name."""
 
     def __init__(self, cache):
         wait_for(lambda: backups.in_line(cache), 60)
@@ -110,14 +111,14 @@ class Deployment:
         self.client = cache_report.Client(self.primary)
 
     def fill(self, keys):
-        """Give it so many keys, whose values nobody had before."""
+        """Write new random values to `keys` keys, and wait for both replicas."""
         for first in range(0, keys, 20_000):
             numbers = range(first, min(first + 20_000, keys))
             self.client.insert(b"".join(command("SET", number) for number in numbers))
         assert self.primary.redis(socket_timeout=90).execute_command("WAIT", 2, 60000) == 2
 
     def place(self, own, others):
-        """Say which cores the machine of the primary has, with the client, and which all others have."""
+        """Pin the primary's host and the client to the cpuset `primary_cores`, and all other hosts to `other_cores`."""
         for name in [*(each.name for each in self.cache.values()), "store1"]:
             cores = own if name == self.primary.name else others
             update = [LAB, "update", "--cpuset-cpus", cores, f"cistern-{NETWORK}-{name}"]
@@ -126,7 +127,7 @@ class Deployment:
         os.sched_setaffinity(0, range(int(first), int(last or first) + 1))
 
     def take(self, cores):
-        """Begin a backup as the timers do, on each host, and return what tells whether all of them are through."""
+        """Start the backup unit on each host, and return a predicate that is true once all have finished."""
         start = ["systemctl", "start", f"{self.backups.unit}@take"]
         runs = [
             subprocess.Popen(["taskset", "--cpu-list", cores, LAB, "exec", each.vars["lab_container"], *start])
@@ -135,30 +136,30 @@ class Deployment:
         return lambda: all(run.poll() is not None for run in runs)
 
     def verify(self):
-        """Verify the newest backup; return its bytes, and the seconds that it took."""
+        """Verify the newest backup, and return (its size in bytes, verification time in seconds)."""
         self.backups.run("verify")
         facts = self.backups.facts()
         return facts["snapshots"][0]["bytes"], facts["verify"]["seconds"]
 
     def ask(self, keys, rate, ended):
-        """Ask at a steady rate until that is so, and return the seconds of each answer. One in ten is a write.
+        """Send `rate` requests per second, 10% of them writes, until is_done(). Return the latencies in seconds.
 
-        What has to wait for the answer before it is counted from when it was due.
+        A request that is delayed by the previous one is timed from its scheduled start, to avoid coordinated omission.
         """
-        took, due, answered = [], time.perf_counter(), 0.0
-        while len(took) % 50 or not ended():
-            due += 1 / rate
-            asked = command("GET" if len(took) % 10 else "SET", random.randrange(keys))
-            time.sleep(max(0.0, due - time.perf_counter()))
-            begun = due if due < answered else time.perf_counter()
-            self.client.ask(asked)
+        latencies, scheduled, answered = [], time.perf_counter(), 0.0
+        while len(latencies) % 50 or not ended():
+            scheduled += 1 / rate
+            request = command("GET" if len(latencies) % 10 else "SET", random.randrange(keys))
+            time.sleep(max(0.0, scheduled - time.perf_counter()))
+            begun = scheduled if scheduled < answered else time.perf_counter()
+            self.client.ask(request)
             answered = time.perf_counter()
-            took.append(answered - begun)
-        return took
+            latencies.append(answered - begun)
+        return latencies
 
 
 def command(verb, number):
-    # half of a value is more than a compressor can do without
+    # Hex encoding makes the values about 50% compressible.
     value = [random.randbytes(VALUE_BYTES // 2).hex()] if verb == "SET" else []
     return cache_report.packed(verb, f"user_profile:{number}", *value)
 
@@ -170,70 +171,71 @@ def after(seconds):
 
 @contextlib.contextmanager
 def preferred(deployment, cores):
-    """Let the client go before all else, as it is no part of what is measured, and the primary where it is apart.
+    """Apply a CPU layout, and give real-time priority to the client and to a primary with a dedicated core.
 
-    No core falls asleep meanwhile: one that does answers later than one that is busy, be it with a backup.
+    CPU sleep states are disabled, because waking an idle core adds more latency than a backup does.
     """
-    own, others = CORES[cores]
-    deployment.place(own, others)
+    primary_cores, other_cores = CORES[cores]
+    deployment.place(primary_cores, other_cores)
     cache_report.prefer(deployment.primary, "redis-server", 2 if cores == APART else 0)
     with open("/dev/cpu_dma_latency", "wb", buffering=0) as latency:
         latency.write(bytes(4))
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))
         try:
-            yield others
+            yield other_cores
         finally:
             os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
             cache_report.prefer(deployment.primary, "redis-server", 0)
 
 
 def measure(deployment, keys, told, cores):
-    """Return the seconds of each answer, by round, with a backup and without, and those of each backup."""
-    found, took, lasted = {True: [], False: []}, [], 0
+    """Return (latencies per round with a backup, latencies per round without, backup durations), in seconds."""
+    latencies, durations, last_duration = {True: [], False: []}, [], 0
     with preferred(deployment, cores) as others:
         for number in range(told.rounds):
             deployment.fill(keys)
             for backed_up in (False, True) if number % 2 else (True, False):
                 time.sleep(1)
                 begun = time.monotonic()
-                ended = deployment.take(others) if backed_up else after(lasted)
-                found[backed_up].append(deployment.ask(keys, told.rate, ended))
+                is_done = deployment.take(others) if backed_up else after(last_duration)
+                latencies[backed_up].append(deployment.ask(keys, told.rate, is_done))
                 if backed_up:
-                    lasted = time.monotonic() - begun
-                    took.append(deployment.backups.facts()["run"]["seconds"])
-    return found[True], found[False], took
+                    last_duration = time.monotonic() - begun
+                    durations.append(deployment.backups.facts()["run"]["seconds"])
+    return latencies[True], latencies[False], durations
 
 
 def figures(deployment, told):
-    """Return (what is added to the mean where the primary is apart, lines of latency, lines of backups)."""
-    added, latency, kept = [], [], []
+    """Return (relative increases of mean latency with a dedicated core, latency table rows, backup table rows)."""
+    added, latency_rows, backup_rows = [], [], []
     for keys in told.keys:
         deployment.primary.redis().flushall()
         for cores in CORES:
-            with_backup, without, took = measure(deployment, keys, told, cores)
-            more, line = cache_report.compared(f"{keys:,}, {cores}", with_backup, without)
+            with_backup, without, durations = measure(deployment, keys, told, cores)
+            increase, line = cache_report.compared(f"{keys:,}, {cores}", with_backup, without)
             print(line, flush=True)
-            latency.append(line)
+            latency_rows.append(line)
             if cores == APART:
-                added.append(more)
+                added.append(increase)
                 size, seconds = deployment.verify()
-                kept.append(f"| {keys:,} | {size / 1e6:.1f} MB | {statistics.median(took):.1f} s | {seconds:.1f} s |")
-    return added, latency, kept
+                backup_rows.append(f"| {keys:,} | {size / 1e6:.1f} MB | {statistics.median(durations):.1f} s | {seconds:.1f} s |")
+    return added, latency_rows, backup_rows
 
 
 def markdown(told, load, latency, kept):
     date, memory = datetime.date.today(), os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / (1 << 30)
     return "\n".join(
         [
-            "| keys | copy | a backup takes | a verification |\n|---:|---:|---:|---:|",
+            "| Keys | Backup size | Backup time | Verification time |\n|---:|---:|---:|---:|",
             *kept,
             "",
-            "| keys, primary with | answers | mean | backup | median | backup | 99 % | backup | added to the mean |",
+            "| Keys, CPU layout | Requests | Mean | Mean, backup | Median | Median, backup | p99 | p99, backup "
+            "| Mean increase |",
             "|---|---:|---:|---:|---:|---:|---:|---:|---:|",
             *latency,
             "",
-            f"Latency in µs, {told.rounds} rounds, {told.rate:,} questions a second. {date}, {os.cpu_count()} cores, "
-            f"{memory:.0f} GB, with a load of {load:.1f} before.\n",
+            f"Latency in µs over {told.rounds} rounds at {told.rate:,} requests/s. Measured on {date} with "
+            f"{os.cpu_count()} cores, {memory:.0f} GB of RAM and an initial load average of {load:.1f}.\n",
         ]
     )
 
@@ -241,18 +243,18 @@ def markdown(told, load, latency, kept):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--keys", type=int, nargs="+", default=[10_000, 1_000_000])
-    parser.add_argument("--rate", type=int, default=1000, help="questions a second")
+    parser.add_argument("--rate", type=int, default=1000, help="requests per second")
     parser.add_argument("--rounds", type=int, default=10)
-    parser.add_argument("--keep", action="store_true", help="leave the hosts")
+    parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
     told, load = parser.parse_args(), os.getloadavg()[0]
     try:
         deployment = Deployment(provision())
-        added, latency, kept = figures(deployment, told)
+        added, latency_rows, backup_rows = figures(deployment, told)
         instances.close(deployment.cache)
     finally:
         if not told.keep:
             hosts("down")
-    text = markdown(told, load, latency, kept)
+    text = markdown(told, load, latency_rows, backup_rows)
     print(f"\n{text}")
     if told == parser.parse_args([]):
         before, _begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""What the walk of a report costs: `python bench/cache_report.py`, on the hosts of molecule/cache, whose keys go.
+"""Measure the duration of the cache report's key scan, and the latency that it adds for clients.
 
-Fills the deployment `cache` with a million keys, walks its replica once from begin to end, and then asks both servers
-for keys, one after the other, in rounds with a walk and rounds without. The replica and the walk have one core
-together; the primary and the client have another, as far as the machine has two. So that other work on the machine is
-not measured, the servers and the client go before all else on it, and the walk next (SCHED_RR, as root alone).
+Runs on the hosts of molecule/cache and deletes all keys of the deployment `cache`. It writes a million keys, scans the
+replica once, and then measures GET latency on both servers in alternating rounds with and without a scan.
+
+The replica and the scan share one core; the primary and the client share another. To exclude background load, the
+servers and the client have the highest real-time priority and the scan has the next (SCHED_RR, requires root).
 
     molecule converge -s cache; python bench/cache_report.py
 """
@@ -25,35 +26,15 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "collections")]
 
-import instances  # noqa: E402 - the line above makes both found
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402 - as above
+import instances  # noqa: E402 - needs sys.path
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402
 
 INVENTORY = ROOT / "molecule/cache/inventory.yml"
 SHAPES = {"user_profile:%d": 1800, "message:%d": 300, "user_messages:%d:50:0": 300, "unread_count:%d": 300}
 SHAPES["conversation:%d:7:messages:50:0"] = 300
 LIMIT_SECONDS, LIMIT_LATENCY = 60, 0.05
-
-# What a host runs: the package of the walk, told on its standard input what to walk; a second line stops it.
-WALKER = """
-import json, os, select, sys, time
-sys.path.insert(0, "/tmp/cistern-bench")
-from cistern.cache import key_patterns as keys
-from cistern.redis import local_client as connection
-from cistern.cache.inspect import key_stats as tally, walk
-job = json.loads(sys.stdin.readline())
-os.nice(10)
-client = connection.connect(job["addresses"], job["port"], job["password"])
-walked = walk.Scan(client, job["rate"])
-begun = time.perf_counter()
-count = tally.Tally(job["policy"], keys.Families(job["policy"]))
-for page in walked.pages_of(client):
-    count.add(page)
-    if select.select([sys.stdin], [], [], 0)[0] and sys.stdin.readline():
-        break
-walked.seconds = walked.seconds or time.perf_counter() - begun
-print(json.dumps({"keys": walked.keys, "seconds": walked.seconds, "pages": walked.pages, "busy": walked.busy,
-                  "processor": time.process_time()}))
-"""
+# Where scan_worker.py finds the collection on the host.
+HOST_PYTHONPATH = "/tmp/cistern-bench"
 
 
 def packed(*words):
@@ -62,7 +43,7 @@ def packed(*words):
 
 
 class Client:
-    """An application that asks for one key after the other."""
+    """A minimal blocking Redis client."""
 
     def __init__(self, instance):
         self.socket = socket.create_connection((instance.address, instance.vars["redis_port"]), timeout=60)
@@ -85,33 +66,39 @@ def fill(client, count):
     for first in range(0, count, 20_000):
         commands = []
         for number in range(first, min(first + 20_000, count)):
-            shape, _lives = kinds[number % len(kinds)]
-            # long enough for the whole bench
+            shape, _ttl = kinds[number % len(kinds)]
+            # The TTL outlasts the benchmark.
             commands.append(packed("SET", shape % number, "x" * 100, "EX", 7200 + number % 600))
         client.insert(b"".join(commands))
 
 
 def prefer(instance, name, priority):
-    """Let processes of this name on the host of an instance go before others, in the machine's own scheduling group."""
+    """Set the SCHED_RR priority of the processes called `name` on an instance's host. 0 restores normal scheduling.
+
+    The processes are moved to the root CPU cgroup, where real-time scheduling is allowed.
+    """
     listing = [str(ROOT / "lab/podman"), "top", instance.vars["lab_container"], "hpid", "comm"]
     for line in subprocess.run(listing, capture_output=True, text=True, check=True).stdout.splitlines()[1:]:
         pid, command = line.split()[:2]
         if command == name:
             with contextlib.suppress(OSError):
                 Path("/sys/fs/cgroup/cpu/cgroup.procs").write_text(pid, encoding="ascii")
-            # what a server forks to save its data is no part of it
+            # A child process that saves a snapshot must not inherit the priority.
             policy = os.SCHED_RR | os.SCHED_RESET_ON_FORK if priority else os.SCHED_OTHER
             os.sched_setscheduler(int(pid), policy, os.sched_param(priority))
 
 
 class Walker:
-    """A walk on the host of an instance."""
+    """Runs scan_worker.py on the host of an instance."""
 
     def __init__(self, instance, policy, rate):
         lab, name = str(ROOT / "lab/podman"), instance.vars["lab_container"]
-        subprocess.run([lab, "exec", name, "mkdir", "-p", "/tmp/cistern-bench/cistern"], check=True)
-        subprocess.run([lab, "cp", f"{ROOT}/plugins/module_utils/.", f"{name}:/tmp/cistern-bench/cistern/"], check=True)
-        self.command = [lab, "exec", "-i", name, "taskset", "-c", "0", "python3", "-c", WALKER]
+        module_utils = f"{HOST_PYTHONPATH}/ansible_collections/cistern/core/plugins/module_utils"
+        subprocess.run([lab, "exec", name, "mkdir", "-p", module_utils], check=True)
+        subprocess.run([lab, "cp", f"{ROOT}/plugins/module_utils/.", f"{name}:{module_utils}/"], check=True)
+        source = Path(__file__).with_name("scan_worker.py").read_text(encoding="utf-8")
+        self.command = [lab, "exec", "-i", name, "env", f"PYTHONPATH={HOST_PYTHONPATH}"]
+        self.command += ["taskset", "-c", "0", "python3", "-c", source]
         self.job = {"addresses": instance.vars["redis_bind"], "port": instance.vars["redis_port"], "policy": policy}
         self.job |= {"password": instance.vars["redis_password"], "rate": rate}
         self.process, self.instance = None, instance
@@ -132,35 +119,35 @@ class Walker:
 
 
 def measure(clients, count, seconds):
-    """Return {name: seconds of each answer}; the servers take turns."""
-    kinds, took = list(SHAPES), {name: [] for name in clients}
-    until = time.perf_counter() + seconds
-    while time.perf_counter() < until:
+    """Send GET to each server in turn for `seconds`, and return {name: [latency in seconds]}."""
+    kinds, latencies = list(SHAPES), {name: [] for name in clients}
+    deadline = time.perf_counter() + seconds
+    while time.perf_counter() < deadline:
         for name, client in clients.items():
             number = random.randrange(count)
             command = packed("GET", kinds[number % len(kinds)] % number)
-            asked = time.perf_counter()
+            started = time.perf_counter()
             answer = client.ask(command)
-            took[name].append(time.perf_counter() - asked)
+            latencies[name].append(time.perf_counter() - started)
             assert answer.startswith(b"$100\r\n"), answer
-    return took
+    return latencies
 
 
 def rounds(walker, clients, told):
-    """Return {(name, walks): [seconds of each answer of a round]}; each round is one with a walk and one without."""
-    found, walked = {(name, walks): [] for name in clients for walks in (True, False)}, []
+    """Return ({(name, is_scanning): latencies per round}, median scan rate in keys per second)."""
+    latencies, scan_rates = {(name, is_scanning): [] for name in clients for is_scanning in (True, False)}, []
     for number in range(told.rounds):
-        for walks in (True, False) if number % 2 else (False, True):
-            if walks:
+        for is_scanning in (True, False) if number % 2 else (False, True):
+            if is_scanning:
                 walker.start()
                 time.sleep(1)
-            for name, took in measure(clients, told.keys, told.seconds).items():
-                found[name, walks].append(took)
-            if walks:
+            for name, samples in measure(clients, told.keys, told.seconds).items():
+                latencies[name, is_scanning].append(samples)
+            if is_scanning:
                 walk = walker.end(stop=True)
-                walked.append(walk["keys"] / walk["seconds"])
+                scan_rates.append(walk["keys"] / walk["seconds"])
             time.sleep(0.5)
-    return found, statistics.median(walked)
+    return latencies, statistics.median(scan_rates)
 
 
 def policy():
@@ -172,12 +159,12 @@ def usec(values, share=None):
     return 1e6 * (statistics.fmean(ordered) if share is None else ordered[int(share * (len(ordered) - 1))])
 
 
-def compared(name, with_walk, without):
-    """Return how much longer an answer takes on the mean, the median of the rounds, and a line of the table."""
+def compared(name, with_job, without):
+    """Return (the median over all rounds of the relative increase in mean latency, a table row)."""
     ratios = [
-        statistics.fmean(one) / statistics.fmean(other) - 1 for one, other in zip(with_walk, without, strict=True)
+        statistics.fmean(one) / statistics.fmean(other) - 1 for one, other in zip(with_job, without, strict=True)
     ]
-    one, other = ([each for took in rounds for each in took] for rounds in (with_walk, without))
+    one, other = ([each for samples in rounds for each in samples] for rounds in (with_job, without))
     cells = [f"{usec(values, share):.0f}" for share in (None, 0.5, 0.99) for values in (other, one)]
     added = statistics.median(ratios)
     return added, f"| {name} | {len(one) + len(other):,} | " + " | ".join(cells) + f" | {100 * added:+.1f} % |"
@@ -185,7 +172,7 @@ def compared(name, with_walk, without):
 
 @contextlib.contextmanager
 def room(servers):
-    """Memory for the keys, and a core for each server."""
+    """Raise maxmemory and pin each server to a core. On exit, undo both and flush all keys."""
     before = [each.redis().config_get("maxmemory")["maxmemory"] for each in servers.values()]
     last = os.cpu_count() - 1
     for each, core in zip(servers.values(), (last, 0), strict=True):
@@ -209,8 +196,8 @@ def main():
     parser.add_argument("--rounds", type=int, default=10)
     parser.add_argument("--seconds", type=float, default=4)
     told = parser.parse_args()
-    found = {name: each for name, each in instances.read(INVENTORY).items() if name.startswith("cache")}
-    roles = {"primary" if each.role() == "master" else "replica": each for each in found.values()}
+    cache_instances = {name: each for name, each in instances.read(INVENTORY).items() if name.startswith("cache")}
+    roles = {"primary" if each.role() == "master" else "replica": each for each in cache_instances.values()}
     servers = {name: roles[name] for name in ("primary", "replica")}
     os.sched_setaffinity(0, {os.cpu_count() - 1})
     clients = {name: Client(each) for name, each in servers.items()}
@@ -222,19 +209,17 @@ def main():
         walker.start()
         walk = walker.end()
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))
-        answers, rate = rounds(walker, clients, told)
+        latencies, rate = rounds(walker, clients, told)
         os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
-    instances.close(found)
-    print(f"{datetime.date.today()}, {os.cpu_count()} cores, load {os.getloadavg()[1]:.1f}, Redis ", end="")
-    print(f"7.0, {told.rounds} rounds of {told.seconds:.0f} s, {rate:,.0f} keys a second in those with a walk")
-    print(f"{walk['keys']:,} keys in {walk['seconds']:.1f} s, {walk['keys'] / walk['seconds']:,.0f} a second; ", end="")
-    print(
-        f"of the server {walk['busy']:.1f} s, {1e6 * walk['busy'] / walk['pages']:.0f} us a page; of the walk ", end=""
-    )
-    print(f"{walk['processor']:.1f} s\n")
-    print("| client at | answers | mean | with a walk | median | with a walk | 99 % | with a walk | added |")
+    instances.close(cache_instances)
+    print(f"{datetime.date.today()}, {os.cpu_count()} cores, load average {os.getloadavg()[1]:.1f}, Redis 7.0")
+    print(f"{told.rounds} rounds of {told.seconds:.0f} s; scan rate during the rounds: {rate:,.0f} keys/s")
+    print(f"Full scan: {walk['keys']:,} keys in {walk['seconds']:.1f} s ({walk['keys'] / walk['seconds']:,.0f} keys/s)")
+    print(f"Server time: {walk['busy']:.1f} s ({1e6 * walk['busy'] / walk['pages']:.0f} µs per page)")
+    print(f"Scanner CPU time: {walk['processor']:.1f} s\n")
+    print("| Server | Requests | Mean | Mean, scan | Median | Median, scan | p99 | p99, scan | Mean increase |")
     print("|---|---:|---:|---:|---:|---:|---:|---:|---:|")
-    added, lines = zip(*(compared(name, answers[name, True], answers[name, False]) for name in clients), strict=True)
+    added, lines = zip(*(compared(name, latencies[name, True], latencies[name, False]) for name in clients), strict=True)
     print("\n".join(lines))
     sys.exit(walk["seconds"] > LIMIT_SECONDS or max(added) > LIMIT_LATENCY)
 

@@ -1,4 +1,4 @@
-"""Who is timed, and how each is told what to do: equal hosts, the same settings, a cold SSH connection."""
+"""The provisioning tools that are timed. Each gets identical hosts, the same settings and a new SSH connection."""
 
 import json
 import os
@@ -23,8 +23,8 @@ ENVIRONMENT = {
     "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
 }
 
-# A peer role gets the settings that it has names for. One that is not listed runs with its own defaults: then nobody
-# can say what its server should be like, so only its first and its unchanged run are timed.
+# Variables for third-party roles. A role that is not listed runs with its defaults. Its result cannot be verified, so
+# only its first and unchanged runs are timed.
 PEER_SETTINGS = {
     "geerlingguy.redis": lambda maxmemory: {
         "redis_bind_interface": "127.0.0.1 {{ ansible_host }}",
@@ -37,14 +37,14 @@ PEER_SETTINGS = {
 
 
 class RunFailed(Exception):
-    """A contender did not finish, or left a server that is not as it was told."""
+    """A run failed, or left a server with the wrong configuration."""
 
 
 class Contender:
-    """One way to provision Redis, with hosts of its own: nobody else's file is ever in its way."""
+    """One way to provision Redis. Each has its own hosts, so that their files cannot conflict."""
 
     can_change = True
-    # what of it is timed
+    # The kinds of run that are timed.
     cases = ("first", "unchanged", "change")
     cwd = ROOT
 
@@ -54,19 +54,19 @@ class Contender:
         self.index = index
 
     def hosts(self, count):
-        """Its hosts: name to address, sixteen addresses a contender."""
+        """Return {name: address} for `count` hosts. Each provisioner has a block of 16 addresses."""
         return {f"{self.slug}-{number}": f"{SUBNET}.{16 * (self.index + 1) + number}" for number in range(1, count + 1)}
 
     def prepare(self, count, maxmemory):
-        """Write what the run reads, as an operator would edit it before; not timed."""
+        """Write the input files of the run. This is not timed."""
 
     def command(self, count, maxmemory):
         raise NotImplementedError
 
     def run(self, count, maxmemory):
-        """Seconds from the start of the command to its end."""
+        """Run the command and return its wall time in seconds. Raise RunFailed if its exit status is not 0."""
         self.prepare(count, maxmemory)
-        # Connections that Ansible kept open for its last run would favour whoever is timed more often.
+        # Use a new ControlPath directory, so that no run benefits from the SSH connections of an earlier one.
         with tempfile.TemporaryDirectory(prefix="bench-", ignore_cleanup_errors=True) as sockets:
             environment = {**ENVIRONMENT, "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets, **self.environment()}
             log = STATE / f"{self.slug}.log"
@@ -84,7 +84,7 @@ class Contender:
                 seconds = time.monotonic() - start
         if done.returncode:
             tail = "\n".join(log.read_text(errors="replace").splitlines()[-15:])
-            raise RunFailed(f"{self.name} ended with {done.returncode}; the end of {log.relative_to(ROOT)}:\n{tail}")
+            raise RunFailed(f"{self.name} exited with {done.returncode}. Last lines of {log.relative_to(ROOT)}:\n{tail}")
         return seconds
 
     def environment(self):
@@ -107,12 +107,12 @@ class Shell(Contender):
 
 
 class Pyinfra(Contender):
-    # pyinfra looks for a template, and leaves the log of a failure, where it is started
+    # pyinfra reads templates from its working directory and writes its debug log there.
     cwd = BENCH
 
     def prepare(self, count, maxmemory):
         lab = ROOT / "lab" / ".state"
-        # the lab's known_hosts has one line for any address, which pyinfra does not understand
+        # pyinfra does not support the wildcard entry in the lab's known_hosts.
         key = (lab / "known_hosts").read_text().split(maxsplit=1)[1]
         (STATE / "known_hosts").write_text("".join(f"{address} {key}" for address in self.hosts(count).values()))
         common = {
@@ -142,7 +142,7 @@ class Pyinfra(Contender):
 
 
 class Ansible(Contender):
-    """What Cistern and a peer role share: the shipped ansible.cfg, an inventory file, a playbook."""
+    """Base class for Cistern and third-party roles: runs a playbook with the project's ansible.cfg."""
 
     def settings(self, maxmemory):
         raise NotImplementedError
@@ -181,7 +181,7 @@ class Cistern(Ansible):
 
 
 class Ping(Ansible):
-    """A question to Cistern's own hosts, as root: what any run of Ansible costs at least."""
+    """Ansible's ping module with become, on Cistern's hosts. This is the minimum cost of any Ansible run."""
 
     can_change = False
     cases = ("unchanged",)
@@ -191,7 +191,7 @@ class Ping(Ansible):
         self.slug = of.slug
 
     def prepare(self, count, maxmemory):
-        """The inventory is the one that Cistern's own run has read."""
+        """Reuse the inventory of the Cistern run."""
 
     def command(self, count, maxmemory):
         return [
@@ -206,7 +206,7 @@ class Ping(Ansible):
 
 
 class Many(Cistern):
-    """Several instances a machine: how an unchanged run grows with the hosts of an inventory."""
+    """Several instances per machine, to measure how an unchanged run scales with inventory size."""
 
     MACHINES = 8
 
@@ -214,10 +214,10 @@ class Many(Cistern):
         addresses = list(self.hosts(self.MACHINES).values())
         hosts = {}
         for number in range(count):
-            turn, machine = divmod(number, self.MACHINES)
-            name = f"i{turn}" if turn else ""
-            own = {"redis_instance": name, "redis_port": 6379 + turn}
-            hosts[f"{self.slug}-{machine + 1}-{turn}"] = {"ansible_host": addresses[machine], **own}
+            instance_number, machine = divmod(number, self.MACHINES)
+            name = f"i{instance_number}" if instance_number else ""
+            variables = {"redis_instance": name, "redis_port": 6379 + instance_number}
+            hosts[f"{self.slug}-{machine + 1}-{instance_number}"] = {"ansible_host": addresses[machine], **variables}
         deployment = {"hosts": hosts, "vars": self.settings(maxmemory)}
         write_json(
             INVENTORY / f"{self.slug}.yml", {"all": {"children": {"redis": {"children": {"bench": deployment}}}}}
@@ -225,10 +225,10 @@ class Many(Cistern):
 
 
 class Site(Ansible):
-    """Everything of the lab: what `make up` has provisioned."""
+    """site.yml on the lab that `make up` provisions."""
 
     def prepare(self, count, maxmemory):
-        """The inventory is the lab's own."""
+        """Use the lab's inventory."""
 
     def command(self, count, maxmemory):
         return [Path(sys.executable).with_name("ansible-playbook"), ROOT / "playbooks/site.yml"]
@@ -240,27 +240,27 @@ class SitePing(Site):
 
 
 class CisternSentinel(Cistern):
-    """A deployment of three under Sentinel: its unchanged run is held against one of three servers of their own."""
+    """Three servers under Sentinel, compared with three standalone servers."""
 
     def settings(self, maxmemory):
         return {**super().settings(maxmemory), "redis_mode": "sentinel"}
 
 
 class Closed(CisternSentinel):
-    """The same with TLS alone, a user for each and guarded ports, which are held against one without all this."""
+    """Sentinel with required TLS, ACL users and the firewall, compared with plain Sentinel."""
 
     can_change = False
 
     def settings(self, maxmemory):
-        doors = {"redis_tls": "required", "redis_default_user": False, "redis_ca_dir": str(STATE / "redis-ca")}
-        # this machine asks the servers for their values
-        doors |= {"cistern_firewall": True, "firewall_allow": [f"{SUBNET}.1"]}
+        security = {"redis_tls": "required", "redis_default_user": False, "redis_ca_dir": str(STATE / "redis-ca")}
+        # Allow this machine to connect to the servers.
+        security |= {"cistern_firewall": True, "firewall_allow": [f"{SUBNET}.1"]}
         users = [{"name": "chat", "cache": True, "password": f"{PASSWORD}-of-chat"}]
-        return {**super().settings(maxmemory), **doors, "redis_users": users}
+        return {**super().settings(maxmemory), **security, "redis_users": users}
 
 
 class Citus(Cistern):
-    """A coordinator and two workers: their unchanged run is held against one of three servers of Redis."""
+    """A Citus coordinator and two workers, compared with three standalone Redis servers."""
 
     can_change = False
 
@@ -283,10 +283,10 @@ class Citus(Cistern):
             },
         }
         inventory = INVENTORY / f"{self.slug}.yml"
-        everyone = {name: {"ansible_host": address} for name, address in hosts.items()}
+        all_hosts = {name: {"ansible_host": address} for name, address in hosts.items()}
         citus = {"children": groups, "vars": variables}
         children = {"citus": citus, "archive": {"hosts": {first: {}}}}
-        write_json(inventory, {"all": {"hosts": everyone, "children": children}})
+        write_json(inventory, {"all": {"hosts": all_hosts, "children": children}})
         publish = [sys.executable, ROOT / "tests/support/citus_archive.py", inventory]
         subprocess.run(publish, check=True, stdout=subprocess.DEVNULL)
 
@@ -313,34 +313,36 @@ class Peer(Ansible):
 
 
 def write_json(path, data):
-    """JSON is YAML, and needs no library."""
+    """Write data as JSON, which is also valid YAML."""
     path.write_text(json.dumps(data, indent=2) + "\n")
 
 
 def of_three(words):
-    """Three servers of their own, and what is held against them: three under Sentinel, with TLS too, and of Citus."""
+    """Return the provisioners for three hosts: standalone Redis, and those of sentinel, tls and citus in `selection`.
+    """
     others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": Closed("TLS", 7), "citus": Citus("Citus", 4)}
     wanted = {*words, *(["sentinel"] if "tls" in words else [])}
     return [Cistern("Cistern", 2), *[other for word, other in others.items() if word in wanted]]
 
 
 def of_many():
-    """Inventories of 8 and of 32 hosts on the same machines, and a ping of them."""
-    own = Many("many", 5)
-    own.can_change = False
-    return [own, Ping("ping", own)]
+    """Return the provisioners that compare 8 and 32 inventory hosts on the same machines: Cistern and ping."""
+    cistern = Many("many", 5)
+    cistern.can_change = False
+    return [cistern, Ping("ping", cistern)]
 
 
 def of_site():
-    """The lab, which has hosts of its own."""
-    own, ping = Site("site", 6), SitePing("ping", 6)
-    own.can_change = ping.can_change = False
-    return [own, ping]
+    """Return the provisioners that run on the lab: site.yml and ping."""
+    site, ping = Site("site", 6), SitePing("ping", 6)
+    site.can_change = ping.can_change = False
+    return [site, ping]
 
 
 def all_contenders(peers):
-    """Everyone who is timed, in the order of the table; a peer is a folder of `peers`."""
+    """Return the provisioners of the main table, in column order. `peers` is a directory of third-party roles, or "".
+    """
     folders = sorted(folder for folder in Path(peers).iterdir() if (folder / "tasks").is_dir()) if peers else []
-    own = Cistern("Cistern", 2)
-    first = [Shell("shell", 0), Pyinfra("pyinfra", 1), own, Ping("ping", own)]
+    cistern = Cistern("Cistern", 2)
+    first = [Shell("shell", 0), Pyinfra("pyinfra", 1), cistern, Ping("ping", cistern)]
     return first + [Peer(folder.resolve(), index) for index, folder in enumerate(folders, start=3)]

@@ -1,4 +1,4 @@
-"""The same Redis by pyinfra, written as its manual shows it: packages, one file, a restart when the file changed."""
+"""Provision the same Redis server with pyinfra, following its manual: package, template, restart on change."""
 
 from pyinfra import host
 from pyinfra.operations import apt, files, systemd
@@ -15,7 +15,7 @@ conf = files.template(
     maxmemory=host.data.maxmemory,
     password=host.data.password,
 )
-systemd.service(name="Redis runs", service="redis-server.service", running=True, enabled=True)
+systemd.service(name="Start Redis", service="redis-server.service", running=True, enabled=True)
 systemd.service(
-    name="Restart Redis when its file changed", service="redis-server.service", restarted=True, _if=conf.did_change
+    name="Restart Redis if redis.conf changed", service="redis-server.service", restarted=True, _if=conf.did_change
 )

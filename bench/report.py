@@ -1,4 +1,4 @@
-"""The numbers of a bench as JSON, as a table on the terminal, and as the table of docs/performance.md."""
+"""Format benchmark results as JSON, for the terminal, and for docs/performance.md."""
 
 import datetime
 import importlib.metadata
@@ -11,29 +11,30 @@ import subprocess
 import contenders as field
 import tls
 
-CASES = {"first": "first run", "unchanged": "unchanged", "change": "one directive"}
+CASES = {"first": "first run", "unchanged": "no change", "change": "one setting changed"}
 PEER = "geerlingguy.redis"
 # {case: the largest fraction of the peer's time that Cistern may take on LIMITED_HOSTS hosts}
 LIMITS = {"unchanged": 0.35, "change": 0.5, "first": 0.95}
 LIMITED_HOSTS = 4
 # An unchanged site.yml, as a multiple of a ping.
 SITE_LIMIT = 3.0
-# {kind: (the contender that its unchanged run on three hosts is compared with, description)}
+# {kind: (the provisioner that its unchanged run on three hosts is compared with, label, label of that baseline)}
 KINDS = {
-    "Sentinel": ("Cistern", "under Sentinel: of 3 servers of their own"),
-    "TLS": ("Sentinel", "under Sentinel, TLS, users and firewall: of the same without"),
-    "Citus": ("Cistern", "with Citus: of 3 servers of Redis"),
+    "Sentinel": ("Cistern", "Sentinel", "standalone Redis"),
+    "TLS": ("Sentinel", "Sentinel, TLS, ACL users and firewall", "plain Sentinel"),
+    "Citus": ("Cistern", "Citus", "standalone Redis"),
 }
+LEGEND = "Median time in seconds. In parentheses: Cistern's time divided by that time. `*`: the server was restarted."
 PAGE = field.ROOT / "docs" / "performance.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
 def results(benches, sizes, repeat, took):
-    """Everything that was measured, and on what; `benches` are {runs, three, many, site}."""
+    """Return the content of results.json. `benches` maps runs, three, many and site to a Bench."""
     bench = benches["runs"]
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) // 1024
-    shown = subprocess.run([field.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True)
+    pyinfra_version = subprocess.run([field.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True)
     return {
         "date": datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d"),
         "minutes": round(took / 60, 1),
@@ -41,7 +42,7 @@ def results(benches, sizes, repeat, took):
         "versions": {
             "python": platform.python_version(),
             "ansible-core": importlib.metadata.version("ansible-core"),
-            "pyinfra": shown.stdout.strip().rpartition("v")[2],
+            "pyinfra": pyinfra_version.stdout.strip().rpartition("v")[2],
         },
         "repeat": repeat,
         "hosts": sizes,
@@ -53,7 +54,7 @@ def results(benches, sizes, repeat, took):
 
 
 def runs(bench):
-    """What one bench measured."""
+    """Return [{contender, hosts, case, median, seconds}] for one Bench."""
     return [
         {
             "contender": name,
@@ -71,68 +72,71 @@ def medians(found, key="runs"):
 
 
 def of_three(found):
-    """Yield (kind, seconds of an unchanged run of three that it is held against, seconds of three of the kind)."""
+    """Yield (kind, baseline seconds, seconds) for each kind of unchanged run on three hosts."""
     median = medians(found, "three")
-    for kind, (beside, _text) in KINDS.items():
-        pair = [median.get((name, 3, "unchanged")) for name in (beside, kind)]
+    for kind, (baseline, *_labels) in KINDS.items():
+        pair = [median.get((name, 3, "unchanged")) for name in (baseline, kind)]
         if all(pair):
             yield (kind, *pair)
 
 
 def rows(found):
-    """The table: seconds, and in brackets how much of that Cistern needs."""
+    """Yield the heading and the rows of the main table, as lists of strings."""
     median = medians(found)
     restarts = {tuple(pair) for pair in found["restarts_servers"]}
-    yield ["hosts", "run", *found["contenders"]]
+    yield ["Hosts", "Run", *found["contenders"]]
     for count in found["hosts"]:
         for case, title in CASES.items():
             row = [str(count), title]
             for name in found["contenders"]:
                 seconds = median.get((name, count, case))
-                own = median.get(("Cistern", count, case))
+                cistern = median.get(("Cistern", count, case))
                 if seconds is None:
                     row.append("-")
                     continue
                 text = f"{seconds:.1f}" + ("*" if (name, case) in restarts else "")
-                row.append(text if name == "Cistern" or own is None else f"{text} ({own / seconds:.2f})")
+                row.append(text if name == "Cistern" or cistern is None else f"{text} ({cistern / seconds:.2f})")
             yield row
 
 
 def markdown(found):
-    """The part of docs/performance.md that this command owns."""
+    """Return the generated section of docs/performance.md."""
     lines = ["| " + " | ".join(row) + " |" for row in rows(found)]
     lines.insert(1, "|---:|---|" + "---:|" * len(found["contenders"]))
     machine, versions = found["machine"], found["versions"]
     lines += [
         "",
-        "Seconds, the median; in brackets Cistern's time as a part of it; `*`: the server was restarted.",
+        LEGEND,
         *lines_of_three(found),
         *lines_of_ratios(found),
-        f"{found['date']}, {machine['cores']} cores, {machine['memory_mb'] / 1024:.0f} GB, "
-        "controller and hosts on this one machine; "
+        f"Measured on {found['date']}, with the controller and all hosts on one machine ({machine['cores']} cores, "
+        f"{machine['memory_mb'] / 1024:.0f} GB); "
         + ", ".join(f"{name} {version}" for name, version in versions.items())
-        + f"; {found['repeat']} rounds, first runs {-(-found['repeat'] // 3)}.",
+        + f". Rounds: {found['repeat']} ({-(-found['repeat'] // 3)} for first runs).",
     ]
     return "\n".join(lines) + "\n"
 
 
 def lines_of_three(found):
-    told = [f"{other:.1f} s {KINDS[kind][1].partition(':')[0]}" for kind, _own, other in of_three(found)]
-    own = [own for _kind, own, _other in of_three(found)]
-    return [f"An unchanged run on 3 hosts takes {own[0]:.1f} s; {', '.join(told)}.", ""] if told else []
+    times = [f"{other:.1f} s with {KINDS[kind][1]}" for kind, _baseline, other in of_three(found)]
+    baseline = [baseline for _kind, baseline, _other in of_three(found)]
+    return [f"An unchanged run on 3 hosts takes {baseline[0]:.1f} s standalone; {'; '.join(times)}.", ""] if times else []
 
 
 def lines_of_ratios(found):
-    rows = [f"| {what} | {ratio:.2f} | {limit or '-'} |" for what, ratio, limit in ratios(found)]
+    rows = [f"| {label} | {ratio:.2f} | {limit or '-'} |" for label, ratio, limit in ratios(found)]
     return (
-        ["| an unchanged run where nothing else is said | ratio | limit |", "|---|---:|---:|", *rows, ""]
+        ["| Comparison | Time ratio | Limit |", "|---|---:|---:|", *rows, ""]
         if rows
         else []
     )
 
 
-def write(found, path, whole):
-    """Print the table, keep the numbers. A whole run goes into docs/performance.md, what TLS costs into its page."""
+def write(found, path, is_complete):
+    """Save the results to `path` and print the table.
+
+    A complete run updates docs/performance.md. Any run that measured TLS updates docs/redis-tls.md.
+    """
     field.write_json(path, found)
     table = list(rows(found))
     widths = [max(len(row[column]) for row in table) for column in range(len(table[0]))]
@@ -144,17 +148,17 @@ def write(found, path, whole):
                 for column, (text, width) in enumerate(zip(row, widths, strict=True))
             )
         )
-    print("\nSeconds, the median; in brackets Cistern's time as a part of it; *: the server was restarted.")
-    print(f"{found['minutes']} minutes; all times are in {path.relative_to(field.ROOT)}")
-    if whole:
+    print(f"\n{LEGEND}")
+    print(f"Finished in {found['minutes']} minutes. All timings are in {path.relative_to(field.ROOT)}.")
+    if is_complete:
         before, _begin, rest = PAGE.read_text().partition(BEGIN)
         PAGE.write_text(before + BEGIN + markdown(found) + END + rest.partition(END)[2])
     if found["answers"]:
-        [ratio] = [other / own for kind, own, other in of_three(found) if kind == "TLS"]
+        [ratio] = [other / baseline for kind, baseline, other in of_three(found) if kind == "TLS"]
         tls.write(
             found["answers"],
-            f"An unchanged run on 3 hosts takes {ratio:.2f} of one without. {found['date']}, "
-            f"{found['machine']['cores']} cores for clients and servers; medians of {found['repeat']} rounds.",
+            f"An unchanged run on 3 hosts takes {ratio:.2f} times as long with TLS. Medians of {found['repeat']} "
+            f"rounds, measured on {found['date']} with {found['machine']['cores']} cores shared by clients and servers.",
         )
 
 
@@ -162,27 +166,27 @@ def ratios(found):
     """Yield (description, ratio, limit or None) for each comparison that was measured."""
     median = medians(found)
     for case, limit in LIMITS.items():
-        own, peer = (median.get((name, LIMITED_HOSTS, case)) for name in ("Cistern", PEER))
-        if own and peer:
-            yield f"{LIMITED_HOSTS} hosts, {CASES[case]}: of {PEER}", own / peer, limit
-    for kind, own, other in of_three(found):
-        yield f"3 hosts, unchanged, {KINDS[kind][1]}", other / own, None
+        reference, peer = (median.get((name, LIMITED_HOSTS, case)) for name in ("Cistern", PEER))
+        if reference and peer:
+            yield f"{LIMITED_HOSTS} hosts, {CASES[case]}: Cistern vs. {PEER}", reference / peer, limit
+    for kind, reference, other in of_three(found):
+        yield f"3 hosts, no change: {KINDS[kind][1]} vs. {KINDS[kind][2]}", other / reference, None
     median = medians(found, "site")
     if ("site", 8, "unchanged") in median:
         ratio = median["site", 8, "unchanged"] / median["ping", 8, "unchanged"]
-        yield "site.yml on the lab, unchanged: of a ping", ratio, SITE_LIMIT
+        yield "Lab, no change: site.yml vs. ping", ratio, SITE_LIMIT
     median = medians(found, "many")
     if ("many", 32, "unchanged") in median:
-        own, ping = (median[name, 32, "unchanged"] - median[name, 8, "unchanged"] for name in ("many", "ping"))
-        yield "a host more, between 8 and 32: of what it adds to a ping", own / max(ping, 0.001), None
+        reference, ping = (median[name, 32, "unchanged"] - median[name, 8, "unchanged"] for name in ("many", "ping"))
+        yield "Time per additional host from 8 to 32, no change: Cistern vs. ping", reference / max(ping, 0.001), None
 
 
 def accepted(found):
     """Print the ratios, and return whether all measured ones are within their limits."""
-    fast = True
-    for what, ratio, limit in ratios(found):
-        print(f"{what}: {ratio:.2f}" + (f" (limit {limit})" if limit else ""))
-        fast = fast and (limit is None or ratio <= limit)
+    is_within_limits = True
+    for label, ratio, limit in ratios(found):
+        print(f"{label}: {ratio:.2f}" + (f" (limit {limit})" if limit else ""))
+        is_within_limits = is_within_limits and (limit is None or ratio <= limit)
     if PEER not in found["contenders"]:
         print(f"The limits relative to {PEER} were not checked. Set BENCH_PEERS to a directory that contains it.")
-    return fast
+    return is_within_limits

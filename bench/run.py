@@ -1,18 +1,19 @@
-"""Time Cistern beside a shell script, pyinfra and peer roles: first run, unchanged run, one changed directive.
+"""Time Cistern, a shell script, pyinfra and third-party roles: first run, unchanged run, and one changed setting.
 
-    make bench                            1, 4 and 8 hosts, 3 under Sentinel, 3 with TLS too, 3 with Citus, 32 on 8
-                                          machines, the lab
-    BENCH_HOSTS="1 4" make bench          other numbers of hosts, up to 8; sentinel, tls, citus, many, site for others
-    BENCH_REPEAT=3 make bench             how often each unchanged and changed run is timed (5); first runs take a third
-    BENCH_PEERS=~/roles make bench        each folder in ~/roles is a role that is timed too
+    make bench                            everything: 1, 4 and 8 hosts, and all the setups listed below
+    BENCH_HOSTS="1 4" make bench          only these host counts (up to 8) or setups
+    BENCH_REPEAT=3 make bench             rounds (default 5); first runs are repeated a third as often
+    BENCH_PEERS=~/roles make bench        also time each role in ~/roles
     BENCH_HOSTS="4 site" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
+Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines) and site (the lab).
+
 Ansible runs with its default callback. The limits are in report.py; three need geerlingguy.redis in BENCH_PEERS.
-All take turns within one round, so whatever else the machine does falls on all of them; the table shows medians.
-Each contender has hosts of its own, made anew before every first run. After each run the servers are asked for
-their values, which is not timed: who is fast and wrong is out. `ping` is `ansible all -m ping -b` on Cistern's hosts.
-A whole run writes bench/results.json and the table of docs/performance.md; any other only prints.
-That of docs/redis-tls.md is written where TLS was measured.
+The tools alternate within each round, so background load affects all of them; the table shows medians. Each tool has
+its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
+(not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
+
+A complete run updates bench/results.json and docs/performance.md. A run that includes tls updates docs/redis-tls.md.
 """
 
 import os
@@ -32,27 +33,27 @@ ALL_HOSTS = field.INVENTORY / "all.yml"
 WHOLE = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
 WIDE = ["many", "site"]
-# maxmemory goes to and fro between these two
+# The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
 
 
 def need_pyinfra():
-    """bench/.venv from bench/requirements.lock, when it is missing or was made from another lock."""
+    """Create bench/.venv if it is missing or does not match bench/requirements.lock."""
     lock = field.BENCH / "requirements.lock"
     venv = field.BENCH / ".venv"
     stamp = venv / ".made-from"
     wanted = lock.read_text() + sys.version
     if stamp.exists() and stamp.read_text() == wanted:
         return
-    print("making bench/.venv for pyinfra", flush=True)
+    print("Installing pyinfra in bench/.venv", flush=True)
     subprocess.run([sys.executable, "-m", "venv", "--clear", venv], check=True)
     subprocess.run([venv / "bin" / "pip", "install", "-qq", "--require-hashes", "--no-deps", "-r", lock], check=True)
     stamp.write_text(wanted)
 
 
 def lab(verb, hosts):
-    """`lab/hosts.py up` or `down` for these hosts."""
+    """Run `lab/hosts.py up` or `down` for {name: address}."""
     field.write_json(
         ALL_HOSTS,
         {
@@ -66,7 +67,7 @@ def lab(verb, hosts):
 
 
 def fresh_hosts(everyone, count):
-    """New hosts for everyone. Their package lists count as new, so that no first run waits for a mirror."""
+    """Recreate the hosts. Their apt lists are marked as fresh, so that no first run waits for a mirror."""
     hosts = {name: address for each in everyone for name, address in each.hosts(count).items()}
     lab("down", hosts)
     lab("up", hosts)
@@ -80,26 +81,30 @@ def fresh_hosts(everyone, count):
 
 
 def look(contender, count, maxmemory):
-    """The identities of its servers, once every one has the wanted maxmemory; a new identity is a restart."""
+    """Verify maxmemory on each server and return the run_id values, which change on restart.
+
+    Return None if the provisioner cannot be configured. Raise RunFailed if a server is unreachable or has another
+    value.
+    """
     if not contender.can_change:
         return None
     identities = []
     for name, address in contender.hosts(count).items():
         with redis.Redis(address, password=field.PASSWORD, socket_timeout=5) as server:
             try:
-                has = int(server.config_get("maxmemory")["maxmemory"])
+                actual = int(server.config_get("maxmemory")["maxmemory"])
                 identities.append(server.info("server")["run_id"])
             except redis.RedisError as error:
-                raise field.RunFailed(f"after a run of {contender.name}, {name} does not answer: {error}") from error
-        if has != BYTES[maxmemory]:
+                raise field.RunFailed(f"{name} is unreachable after a run of {contender.name}: {error}") from error
+        if actual != BYTES[maxmemory]:
             raise field.RunFailed(
-                f"after a run of {contender.name}, {name} has maxmemory {has}, not {BYTES[maxmemory]}"
+                f"{name} has maxmemory {actual} after a run of {contender.name}; expected {BYTES[maxmemory]}"
             )
     return identities
 
 
 class Bench:
-    """The times of everyone, and who restarted a server."""
+    """Runs a set of provisioners, and records their times, failures and server restarts."""
 
     def __init__(self, everyone):
         self.everyone = everyone
@@ -110,7 +115,7 @@ class Bench:
         self.answers = []
 
     def round(self, case, count, maxmemory, label):
-        """Everyone runs once, in turn."""
+        """Run each provisioner once."""
         print(f"{label:<44}", end="", flush=True)
         for each in self.everyone:
             if each.name in self.failed or case not in each.cases or (case == "change" and not each.can_change):
@@ -130,22 +135,22 @@ class Bench:
         print(flush=True)
 
     def three(self, repeat):
-        """Unchanged runs of three hosts, of each kind in turn."""
-        print("3 hosts: new hosts", flush=True)
+        """Time unchanged runs of each three-host setup, and compare throughput with and without TLS."""
+        print("3 hosts: creating hosts", flush=True)
         fresh_hosts(self.everyone, 3)
         self.round("first", 3, SMALL, "3 hosts of each kind, first run")
         for turn in range(repeat):
             self.round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {turn + 1} of {repeat}")
-        doors = [each for each in self.everyone if isinstance(each, field.CisternSentinel)]
-        if len(doors) == 2 and not self.failed:
+        sentinel_setups = [each for each in self.everyone if isinstance(each, field.CisternSentinel)]
+        if len(sentinel_setups) == 2 and not self.failed:
             try:
-                self.answers = tls.measure(doors, repeat)
+                self.answers = tls.measure(sentinel_setups, repeat)
             except (AssertionError, ValueError, KeyError) as error:
                 self.failed["answers"] = f"redis-benchmark could not be run: {error}"
 
     def many(self, repeat):
-        """Unchanged runs of 8 and of 32 inventory hosts, both on 8 machines, and a ping of the same."""
-        print("32 hosts on 8 machines: new hosts", flush=True)
+        """Time unchanged runs and pings of 8 and 32 inventory hosts, both on 8 machines."""
+        print("32 hosts on 8 machines: creating hosts", flush=True)
         fresh_hosts(self.everyone[:1], 8)
         self.everyone[0].run(32, SMALL)
         for turn in range(repeat):
@@ -153,19 +158,19 @@ class Bench:
                 self.round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {turn + 1} of {repeat}")
 
     def site(self, repeat):
-        """Unchanged runs of site.yml on the lab, and a ping of the same."""
-        print("the lab: make up", flush=True)
+        """Time unchanged runs of site.yml and pings on the lab."""
+        print("Lab: running make up", flush=True)
         with (field.STATE / "up.log").open("wb") as log:
             subprocess.run([field.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
         for turn in range(repeat):
-            self.round("unchanged", 8, SMALL, f"the lab, unchanged {turn + 1} of {repeat}")
+            self.round("unchanged", 8, SMALL, f"Lab, unchanged {turn + 1} of {repeat}")
 
     def size(self, count, repeat):
-        """All rounds with so many hosts."""
+        """Time first, unchanged and changed runs on `count` hosts."""
         hosts = f"{count} host{'s' if count > 1 else ''}"
         firsts = -(-repeat // 3)
         for turn in range(firsts):
-            print(f"{hosts}: new hosts", flush=True)
+            print(f"{hosts}: creating hosts", flush=True)
             fresh_hosts(self.everyone, count)
             self.round("first", count, SMALL, f"{hosts}, first run {turn + 1} of {firsts}")
         now, other = SMALL, BIG
@@ -176,30 +181,30 @@ class Bench:
 
 
 def main():
-    words = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site").split()
-    sizes = [int(word) for word in words if word.isdigit()]
+    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site").split()
+    sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
-    if not words or {*words} - {*map(str, range(1, 9)), *KINDS, *WIDE} or repeat < 1:
+    if not selection or {*selection} - {*map(str, range(1, 9)), *KINDS, *WIDE} or repeat < 1:
         sys.exit(
-            "bench: BENCH_HOSTS are numbers from 1 to 8, sentinel, tls, citus, many, site; BENCH_REPEAT is 1 or more"
+            "bench: BENCH_HOSTS accepts 1 to 8, sentinel, tls, citus, many and site. BENCH_REPEAT must be at least 1."
         )
     if peers and not Path(peers).is_dir():
-        sys.exit(f"bench: BENCH_PEERS names {peers}, which is no folder")
+        sys.exit(f"bench: BENCH_PEERS ({peers}) is not a directory.")
     field.STATE.mkdir(exist_ok=True)
     everyone = field.all_contenders(peers)
-    bench, three = Bench(everyone), Bench(field.of_three(words))
+    bench, three = Bench(everyone), Bench(field.of_three(selection))
     many, site = Bench(field.of_many()), Bench(field.of_site())
     start = time.monotonic()
     try:
         need_pyinfra()
         for count in sizes:
             bench.size(count, repeat)
-        if {*words} & {*KINDS}:
+        if {*selection} & {*KINDS}:
             three.three(repeat)
-        if "many" in words:
+        if "many" in selection:
             many.many(repeat)
-        if "site" in words:
+        if "site" in selection:
             site.site(repeat)
     except subprocess.CalledProcessError as error:
         sys.exit(f"bench: `{' '.join(map(str, error.cmd))}` failed")
@@ -216,11 +221,11 @@ def main():
     results = report.results(
         {"runs": bench, "three": three, "many": many, "site": site}, sizes, repeat, time.monotonic() - start
     )
-    whole = words == [*map(str, WHOLE), *KINDS, *WIDE] and not bench.failed
-    report.write(results, field.BENCH / "results.json" if whole else field.STATE / "results.json", whole)
+    is_complete = selection == [*map(str, WHOLE), *KINDS, *WIDE] and not bench.failed
+    report.write(results, field.BENCH / "results.json" if is_complete else field.STATE / "results.json", is_complete)
     for message in bench.failed.values():
         print(message, file=sys.stderr)
-    # the acceptance comes last, where it is read
+    # Print the comparison with the limits last, where it is easiest to see.
     missed = not report.accepted(results)
     sys.exit(1 if missed or bench.failed else 0)
 

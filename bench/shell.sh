@@ -1,14 +1,14 @@
 #!/bin/bash
-# The floor: what a careful shell script needs to bring the same Redis to the same state, all hosts at once.
+# Baseline: a minimal shell script that provisions the same Redis server on all hosts in parallel.
 #   REDIS_PASSWORD=... bench/shell.sh SSH_CONFIG MAXMEMORY ADDRESS...
-# It does a good deal less than the role: no check of its input, no check of the new file by the server, no comparison by
-# meaning, no repair of a value changed by hand, no kernel or unit settings, no other version or repository, no report.
+# Unlike the role, it does not validate its input or the new file, compare settings by value, correct runtime drift, manage kernel settings, systemd
+# units, versions or repositories, or report changes.
 set -euo pipefail
 
 ssh_config=$1 maxmemory=$2
 shift 2
 
-# What runs on a host. The password comes through stdin with the script, and so is in no argument list.
+# Print the script for one host. The password is sent on stdin with it, so it appears in no argument list.
 remote() {
     printf 'address=%q maxmemory=%q REDISCLI_AUTH=%q\n' "$1" "$maxmemory" "$REDIS_PASSWORD"
     cat << 'REMOTE'

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
-"""How fast slots move, and what that costs a client: `python bench/slots.py`, on the hosts of molecule/redis_cluster.
+"""Measure the speed of slot migration and its effect on client latency, on the hosts of molecule/redis_cluster.
 
-In turns `redis-cli --cluster reshard` gives slots of one primary to another, and `playbooks/redis_rebalance.yml` gives
-as many back, the whole run counted. A client asks for random keys meanwhile, and for as long without either.
+In each round, `redis-cli --cluster reshard` moves slots between two primaries, and playbooks/redis_rebalance.yml moves
+the same number back. The whole playbook run is timed. A client reads random keys during both, and during an idle period.
 
-Ten minutes on a machine that does nothing else. A whole run writes its figures into docs/redis-cluster.md; any other
-only prints.
+Takes ten minutes on an idle machine. A run with default options updates docs/redis-cluster.md; any other run only
+prints its results.
 
-    python bench/slots.py --keys 100000 --rounds 1 --keep      few, and the hosts stay for another run
+    python bench/slots.py --keys 100000 --rounds 1 --keep      a short run that keeps the hosts
 """
 
 import argparse
@@ -25,14 +25,14 @@ import contenders as field
 
 sys.path.insert(0, str(field.ROOT / "tests/support"))
 
-import instances  # noqa: E402 - the line above makes it found
-from redis.cluster import ClusterNode, RedisCluster  # noqa: E402 - as above
+import instances  # noqa: E402 - needs sys.path
+from redis.cluster import ClusterNode, RedisCluster  # noqa: E402
 
 INVENTORY = field.ROOT / "molecule/redis_cluster/inventory.yml"
 PAGE = field.ROOT / "docs/redis-cluster.md"
 BEGIN, END = "<!-- written by bench/slots.py -->\n", "<!-- end of what bench/slots.py writes -->"
 SLOTS, VALUE_BYTES, QUESTIONS = 2000, 100, 500
-NOTHING, RESHARD, REBALANCE = "nothing moves", "redis-cli --cluster reshard", "redis_rebalance.yml"
+NOTHING, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"
 
 
 def hosts(verb):
@@ -45,7 +45,7 @@ def playbook(name, *options):
 
 
 class Cluster:
-    """The cluster of the scenario, and a client of it."""
+    """The scenario's cluster and a client for it."""
 
     def __init__(self):
         self.nodes = {name: each for name, each in instances.read(INVENTORY).items() if each.role()}
@@ -55,8 +55,8 @@ class Cluster:
 
     def new_client(self):
         node = ClusterNode(self.some.address, self.some.port)
-        known = {"username": self.some.user, "password": self.some.vars["redis_password"], **self.some.encrypted()}
-        return RedisCluster(startup_nodes=[node], protocol=2, **known)
+        credentials = {"username": self.some.user, "password": self.some.vars["redis_password"], **self.some.encrypted()}
+        return RedisCluster(startup_nodes=[node], protocol=2, **credentials)
 
     def fill(self, keys):
         for first in range(0, keys, 10_000):
@@ -67,62 +67,62 @@ class Cluster:
         self.keys = keys
 
     def reshard(self):
-        """Give slots of the first primary to the second."""
-        giver, taker = [each for each in self.nodes.values() if each.role() == "master"][:2]
-        ids = [each.direct().execute_command("CLUSTER MYID") for each in (giver, taker)]
-        how = f"--user {giver.user} " if giver.user else ""
-        if giver.by_tls:
-            tls = f"/etc/ssl/cistern-redis/{giver.vars['redis_deployment']}"
-            how += f"--tls --cacert {tls}/ca.crt --cert {tls}/client.crt --key {tls}/client.key "
-        giver.run(
-            f"REDISCLI_AUTH='{giver.vars['redis_password']}' redis-cli {how}"
-            f"--cluster reshard {giver.address}:{giver.port} --cluster-yes "
+        """Move SLOTS slots from the first primary to the second with redis-cli."""
+        source, target = [each for each in self.nodes.values() if each.role() == "master"][:2]
+        ids = [each.direct().execute_command("CLUSTER MYID") for each in (source, target)]
+        options = f"--user {source.user} " if source.user else ""
+        if source.by_tls:
+            tls = f"/etc/ssl/cistern-redis/{source.vars['redis_deployment']}"
+            options += f"--tls --cacert {tls}/ca.crt --cert {tls}/client.crt --key {tls}/client.key "
+        source.run(
+            f"REDISCLI_AUTH='{source.vars['redis_password']}' redis-cli {options}"
+            f"--cluster reshard {source.address}:{source.port} --cluster-yes "
             f"--cluster-from {ids[0]} --cluster-to {ids[1]} --cluster-slots {SLOTS}"
         )
 
-    def ask(self, moves):
-        """Return (seconds that it took, those of each answer meanwhile)."""
-        thread = threading.Thread(target=moves)
-        client, took, begun = self.new_client(), [], time.perf_counter()
+    def ask(self, migrate):
+        """Read random keys while migrate() runs. Return (its duration, [GET latency]), in seconds."""
+        thread = threading.Thread(target=migrate)
+        client, latencies, begun = self.new_client(), [], time.perf_counter()
         thread.start()
         while thread.is_alive():
-            asked = time.perf_counter()
+            sent_at = time.perf_counter()
             client.get(f"user_profile:{random.randrange(self.keys)}")
-            took.append(time.perf_counter() - asked)
+            latencies.append(time.perf_counter() - sent_at)
             time.sleep(1 / QUESTIONS)
-        return time.perf_counter() - begun, took
+        return time.perf_counter() - begun, latencies
 
 
 def measure(cluster, rounds):
-    """Return {what moved slots: ([seconds], [seconds of each answer])}."""
-    found = {what: ([], []) for what in (NOTHING, RESHARD, REBALANCE)}
+    """Return {method: ([duration], [GET latency])}, in seconds."""
+    results = {method: ([], []) for method in (NOTHING, RESHARD, REBALANCE)}
     moves = {
         NOTHING: lambda: time.sleep(10),
         RESHARD: cluster.reshard,
         REBALANCE: lambda: playbook("redis_rebalance", "-e", "redis_rebalance=feed"),
     }
     for _round in range(rounds):
-        for what, move in moves.items():
-            seconds, answers = cluster.ask(move)
-            found[what][0].append(seconds)
-            found[what][1].extend(answers)
-    return found
+        for method, move in moves.items():
+            seconds, latencies = cluster.ask(move)
+            results[method][0].append(seconds)
+            results[method][1].extend(latencies)
+    return results
 
 
 def markdown(found, keys, rounds):
     moved = keys * SLOTS / 16384
-    lines = ["| | keys a second | answers: mean | 99 % |", "|---|---:|---:|---:|"]
-    for what, (seconds, answers) in found.items():
-        speed = "" if what == NOTHING else f"{moved / statistics.median(seconds):,.0f}"
-        late = statistics.quantiles(answers, n=100)[98]
-        lines.append(f"| {what} | {speed} | {statistics.mean(answers) * 1e3:.2f} ms | {late * 1e3:.2f} ms |")
+    lines = ["| Method | Keys moved/s | Mean GET latency | p99 GET latency |", "|---|---:|---:|---:|"]
+    for method, (seconds, latencies) in found.items():
+        speed = "" if method == NOTHING else f"{moved / statistics.median(seconds):,.0f}"
+        p99 = statistics.quantiles(latencies, n=100)[98]
+        lines.append(f"| {method} | {speed} | {statistics.mean(latencies) * 1e3:.2f} ms | {p99 * 1e3:.2f} ms |")
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / (1 << 30)
     return "\n".join(
         [
             *lines,
             "",
-            f"{SLOTS} slots with {moved:,.0f} keys of {VALUE_BYTES} bytes, {rounds} rounds. {datetime.date.today()}, "
-            f"{os.cpu_count()} cores, {memory:.0f} GB.\n",
+            f"{SLOTS} slots with {moved:,.0f} keys of {VALUE_BYTES} bytes, {rounds} rounds. Measured on "
+            f"{datetime.date.today()} with {os.cpu_count()} cores and {memory:.0f} GB of RAM.\n",
         ]
     )
 
@@ -131,7 +131,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--keep", action="store_true", help="leave the hosts")
+    parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
     told = parser.parse_args()
     try:
         hosts("up")

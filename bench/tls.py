@@ -1,4 +1,4 @@
-"""What TLS costs who asks: redis-benchmark on the machine of each primary, so that no network hides the difference."""
+"""Measure the overhead of TLS. redis-benchmark runs on the primary's host, so network latency cannot hide it."""
 
 import csv
 import statistics
@@ -8,56 +8,56 @@ import contenders as field
 
 sys.path.insert(0, str(field.ROOT / "tests/support"))
 
-import instances  # noqa: E402 - the line above makes it found
+import instances  # noqa: E402 - needs sys.path
 
 COMMANDS, REQUESTS = ("SET", "GET"), 200_000
 PAGE = field.ROOT / "docs/redis-tls.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
-def measure(contenders, repeat):
-    """Return [{contender, command, per_second, p99_ms}], medians; the deployments take turns."""
-    found, primaries = {}, {}
-    for each in contenders:
+def measure(deployments, repeat):
+    """Benchmark the deployments alternately, and return the medians as [{contender, command, per_second, p99_ms}]."""
+    results, primaries = {}, {}
+    for each in deployments:
         members = instances.read(field.INVENTORY / f"{each.slug}.yml")
         [primaries[each.name]] = instances.primaries(members)
     for turn in range(repeat):
         print(f"{f'{REQUESTS} requests, {turn + 1} of {repeat}':<44}", end="", flush=True)
         for name, primary in primaries.items():
-            for command, answers in _ask(primary).items():
-                found.setdefault((name, command), []).append(answers)
-                print(f"  {name} {command} {answers[0]:.0f}/s", end="", flush=True)
+            for command, samples in _ask(primary).items():
+                results.setdefault((name, command), []).append(samples)
+                print(f"  {name} {command} {samples[0]:.0f}/s", end="", flush=True)
         print(flush=True)
     return [
         {
             "contender": name,
             "command": command,
-            "per_second": round(statistics.median(each for each, _late in answers)),
-            "p99_ms": round(statistics.median(late for _each, late in answers), 3),
+            "per_second": round(statistics.median(each for each, _p99 in samples)),
+            "p99_ms": round(statistics.median(p99 for _each, p99 in samples), 3),
         }
-        for (name, command), answers in found.items()
+        for (name, command), samples in results.items()
     ]
 
 
 def _ask(primary):
-    """Return {command: (answers a second, milliseconds of 99 in 100 of them)} of 50 clients."""
-    words = ["redis-benchmark", "-h", primary.address, "-p", primary.port, "-a", primary.vars["redis_password"]]
-    words += ["--user", primary.user] if primary.user else []
-    words += ["--tls", "--cacert", f"/etc/ssl/cistern-redis/{primary.vars['redis_deployment']}/ca.crt"] * primary.by_tls
-    words += ["-n", REQUESTS, "-r", 100_000, "-d", 100, "-t", ",".join(COMMANDS).lower(), "--csv"]
-    shown = primary.host.check_output(" ".join(["%s"] * len(words)), *map(str, words))
-    rows = csv.DictReader(line for line in shown.splitlines() if line.startswith('"'))
+    """Run redis-benchmark with 50 clients, and return {command: (requests per second, p99 latency in ms)}."""
+    arguments = ["redis-benchmark", "-h", primary.address, "-p", primary.port, "-a", primary.vars["redis_password"]]
+    arguments += ["--user", primary.user] if primary.user else []
+    arguments += ["--tls", "--cacert", f"/etc/ssl/cistern-redis/{primary.vars['redis_deployment']}/ca.crt"] * primary.by_tls
+    arguments += ["-n", REQUESTS, "-r", 100_000, "-d", 100, "-t", ",".join(COMMANDS).lower(), "--csv"]
+    output = primary.host.check_output(" ".join(["%s"] * len(arguments)), *map(str, arguments))
+    rows = csv.DictReader(line for line in output.splitlines() if line.startswith('"'))
     return {row["test"]: (float(row["rps"]), float(row["p99_latency_ms"])) for row in rows}
 
 
 def write(found, about):
-    """Write the table of docs/redis-tls.md; `about` is a line that says when and where it was measured."""
+    """Update the table in docs/redis-tls.md. `caption` is the line below it."""
     names = list(dict.fromkeys(each["contender"] for each in found))
     lines = [f"| 50 clients | {' | '.join(names)} |", "|---|" + "---:|" * len(names)]
     for command in COMMANDS:
-        own = [each for each in found if each["command"] == command]
-        lines.append(f"| {command} a second | {' | '.join(format(each['per_second'], ',') for each in own)} |")
-        lines.append(f"| 99 % of them within | {' | '.join(str(each['p99_ms']) + ' ms' for each in own)} |")
+        command_results = [each for each in found if each["command"] == command]
+        lines.append(f"| {command} requests/s | {' | '.join(format(each['per_second'], ',') for each in command_results)} |")
+        lines.append(f"| {command} p99 latency | {' | '.join(str(each['p99_ms']) + ' ms' for each in command_results)} |")
     before, _begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)
     text = "\n".join([*lines, "", about, ""])
     PAGE.write_text(before + BEGIN + text + END + rest.partition(END)[2], encoding="utf-8")

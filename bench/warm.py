@@ -2,7 +2,7 @@
 """Measure cache warming from a file, and fail below the throughput limit: `python bench/warm.py [--host HOST]`.
 
 Without --host, a temporary server is started.
-The password comes from REDISCLI_AUTH. The keys of the family bench_warm are dropped before and after.
+The password is read from REDISCLI_AUTH. Keys named bench_warm:* are deleted before and after the run.
 """
 
 import argparse
@@ -15,9 +15,9 @@ from pathlib import Path
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / name) for name in ("collections", "tests/support")]
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job  # noqa: E402 - as above
-from local_host import LocalNetwork  # noqa: E402 - as above
-from local_redis import start_server  # noqa: E402 - as above
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job  # noqa: E402 - needs sys.path
+from local_host import LocalNetwork  # noqa: E402
+from local_redis import start_server  # noqa: E402
 
 FAMILY = {"key": "bench_warm:{user_id}", "type": "string", "ttl": 1800, "jitter": 10}
 MIN_KEYS_PER_CPU_SECOND = 50_000
@@ -30,15 +30,15 @@ def lines(path, count):
             file.write(json.dumps({"user_id": number, "value": value}) + "\n")
 
 
-def fill(job, folder, what):
-    began, used = time.monotonic(), time.process_time()
+def fill(job, folder, label):
+    began, cpu_started = time.monotonic(), time.process_time()
     [report] = warm_job.run(job, folder)["reports"]
-    seconds, of_it = time.monotonic() - began, time.process_time() - used
+    seconds, cpu_seconds = time.monotonic() - began, time.process_time() - cpu_started
     done = report["written"] + report["kept"]
     assert report["state"] == "done", report
-    print(f"{what}: {done} keys in {seconds:.1f} s, {done / seconds:,.0f} a second; {of_it:.1f} s of a core, ", end="")
-    print(f"{done / of_it:,.0f} a second of it")
-    if done / of_it < MIN_KEYS_PER_CPU_SECOND:
+    print(f"{label}: {done} keys in {seconds:.1f} s ({done / seconds:,.0f} keys/s); CPU time {cpu_seconds:.1f} s ", end="")
+    print(f"({done / cpu_seconds:,.0f} keys per CPU second)")
+    if done / cpu_seconds < MIN_KEYS_PER_CPU_SECOND:
         sys.exit(f"Throughput is below the limit of {MIN_KEYS_PER_CPU_SECOND:,} keys per CPU second.")
 
 
@@ -71,8 +71,8 @@ def main():
             job.update(host=server.address, port=server.port, password=server.password)
         drop(job, told.lines)
         try:
-            fill(job, folder, "an empty server")
-            fill(job, folder, "a server that has them")
+            fill(job, folder, "Empty cache")
+            fill(job, folder, "Warm cache")
         finally:
             drop(job, told.lines)
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Write what is generated: docs/reference/ from the code, the dashboards of the role monitoring, and CHANGELOG.md.
+"""Generate docs/reference/, the Grafana dashboards of the monitoring role, and CHANGELOG.md.
 
 docs/generate.py            write the files
-docs/generate.py --check    write nothing; exit 1 and name the files that differ
+docs/generate.py --check    write nothing; list outdated files and exit with status 1 if there are any
 """
 
 import sys
@@ -20,7 +20,7 @@ from generator.variables import variables
 
 
 def pages():
-    """Return {file name: text} of the reference."""
+    """Return {file name: Markdown} for docs/reference/."""
     return {
         "redis.md": variables("redis"),
         "redis-directives.md": directives(),
@@ -39,26 +39,26 @@ def pages():
 
 
 def stale_of(folder, files):
-    """Return the names in a folder that are not what they should be; one that should not be there is among them."""
+    """Return the names of missing, outdated and extra files in a directory, given {name: expected content}."""
     folder.mkdir(parents=True, exist_ok=True)
-    have = {path.name: path.read_text(encoding="utf-8") for path in folder.iterdir()}
-    return sorted(name for name in {*have, *files} if have.get(name) != files.get(name))
+    existing = {path.name: path.read_text(encoding="utf-8") for path in folder.iterdir()}
+    return sorted(name for name in {*existing, *files} if existing.get(name) != files.get(name))
 
 
 def main():
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(__doc__.strip())
     generated = {ROOT / "docs/reference": pages(), ROOT / "roles/monitoring/files/dashboards": dashboards()}
-    changes, written = changelog(), ROOT / "CHANGELOG.md"
+    changes, changelog_path = changelog(), ROOT / "CHANGELOG.md"
     if sys.argv[1:]:
         stale = [name for folder, files in generated.items() for name in stale_of(folder, files)]
-        stale += [written.name] if written.read_text(encoding="utf-8") != changes else []
-        sys.exit(f"not what the code says, run `make docs`: {', '.join(stale)}" if stale else 0)
+        stale += [changelog_path.name] if changelog_path.read_text(encoding="utf-8") != changes else []
+        sys.exit(f"Generated files are out of date: {', '.join(stale)}. Run `make docs`." if stale else 0)
     for folder, files in generated.items():
         folder.mkdir(parents=True, exist_ok=True)
         for name, text in files.items():
             (folder / name).write_text(text, encoding="utf-8")
-    written.write_text(changes, encoding="utf-8")
+    changelog_path.write_text(changes, encoding="utf-8")
 
 
 if __name__ == "__main__":

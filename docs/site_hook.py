@@ -1,7 +1,7 @@
-"""What mkdocs has to know of this repository: pages that lie outside docs/, and links that lead out of it.
+"""MkDocs hooks that add pages from outside docs/ and rewrite links.
 
-Links are written for whoever reads the files. Here one that leads to a page becomes a link to that page, and one that
-leads to another file leads to the repository.
+Links in the sources are relative file paths. A link to a page is rewritten to its location on the site, and a link to
+any other file is rewritten to its repository URL.
 """
 
 import os
@@ -13,10 +13,10 @@ from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[1]
-# Address on the site, and the file at the root that is read there.
+# {path on the site: file in the repository root}
 OUTSIDE = {"overview.md": "README.md", "contributing.md": "CONTRIBUTING.md", "changes.md": "CHANGELOG.md"}
 LINK = re.compile(r"\]\((?!https?:)([^)#\s]+)")
-# What a browser would fetch from elsewhere when it shows a page.
+# Tags that load a resource from another site.
 FETCHED = re.compile(r"<(?:script|img|iframe|link)\b[^>]* (?:src|href)=\"?(?:https?:)?//[^>]*>")
 
 
@@ -25,7 +25,7 @@ def repository():
 
 
 def on_config(config):
-    """Replace `folder/*` in the nav by the pages of this folder, so that a new alert is there by itself."""
+    """Expand `directory/*` entries in the navigation, so that new pages appear automatically."""
     config.nav = _spelled_out(config.nav, Path(config.docs_dir))
 
 
@@ -52,7 +52,7 @@ def on_page_markdown(markdown, page, config, files):
     sources = {Path(file.abs_src_path).resolve(): file.src_uri for file in files}
     here = Path(page.file.abs_src_path).resolve().parent
 
-    def led(found):
+    def rewrite_link(found):
         target = (here / found[1]).resolve()
         if target in sources:
             return "](" + os.path.relpath(sources[target], os.path.dirname(page.file.src_uri))
@@ -61,10 +61,10 @@ def on_page_markdown(markdown, page, config, files):
             return f"]({repository()}/{kind}/main/{target.relative_to(ROOT)}"
         return found[0]
 
-    return LINK.sub(led, markdown)
+    return LINK.sub(rewrite_link, markdown)
 
 
 def on_post_page(output, page, config):
-    """The site is read where there is no way out, and nobody else is told who reads it."""
+    """Reject external resources. The site must work offline and must not expose its readers to third parties."""
     if fetched := FETCHED.search(output):
-        raise PluginError(f"{page.file.src_uri} fetches something from elsewhere: {fetched[0]}")
+        raise PluginError(f"{page.file.src_uri} loads an external resource: {fetched[0]}")

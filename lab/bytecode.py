@@ -1,8 +1,8 @@
-"""Keep the bytecode of the modules that Ansible sends, on a host of the tests.
+"""Cache the bytecode of Ansible modules on a test host.
 
-They arrive as source in an archive, and Python compiles them anew for each task: a third of what a task costs the host.
-That is what a real host pays, and what is measured; only the tests have better things to do. Where an inventory says
-`lab_keeps_bytecode`, the host has the folder.
+Ansible sends modules as source in a zip archive, and compiling them takes a third of each task's CPU time on the host.
+The cache is active only on hosts with `lab_keeps_bytecode`, where the cache directory exists. Benchmarks do not use it,
+because real hosts pay this cost.
 """
 
 import functools
@@ -15,9 +15,9 @@ FOLDER = "/var/cache/lab-bytecode"
 
 
 def kept(compile_source):
-    """Return what loads the code of a source, or compiles it and keeps that where this user may."""
+    """Wrap compile_source with an on-disk cache, which is updated only if the user can write to it."""
 
-    # an archive is asked for the code of a module twice: where the module lies, and when it is run
+    # zipimport compiles each module twice: once to find its file name, and once to run it.
     @functools.cache
     def load_or_compile(path, source):
         name = f"{FOLDER}/{hashlib.sha1(source).hexdigest()}"

@@ -1,15 +1,19 @@
 #!/usr/bin/env python3
-"""Start and stop the test hosts of an inventory: booted machines, made with podman on this one.
+"""Manage the test hosts of an inventory. Each host is a podman container that runs systemd and sshd.
 
-    lab/hosts.py up    -i inventories/lab               start what is missing, wait until every host is ready
-    lab/hosts.py show  -i inventories/lab               the hosts, their addresses and containers, and how to use them
+    lab/hosts.py up    -i inventories/lab               start missing hosts and wait until all are ready
+    lab/hosts.py show  -i inventories/lab               list the hosts and show how to use them
     lab/hosts.py down  -i inventories/lab               remove the hosts and the network of this inventory
-    lab/hosts.py down  --all [--images]                 of every inventory, and the host images too
+    lab/hosts.py down  --all [--images]                 remove those of all inventories, and optionally the images
 
-The inventory says everything: `lab_network` and `lab_subnet` for all hosts; for each host `ansible_host` and, when
-wanted, `lab_suite` (bookworm, noble, ...; the machine's own when left out), `lab_os_release` (a file of lab/os-release:
-the host says that it is that system), `lab_memory` (512m) and `lab_keeps_bytecode` (lab/bytecode.py). Inventory hosts
-with one address are one machine, whose container is named cistern-<lab_network>-<first of its hosts>.
+Required inventory variables: lab_network, lab_subnet and ansible_host. Optional host variables:
+
+    lab_suite            release codename, such as bookworm or noble; the default is this machine's release
+    lab_os_release       a file in lab/os-release that replaces the host's os-release, to simulate another system
+    lab_memory           memory limit, such as 512m
+    lab_keeps_bytecode   cache the bytecode of Ansible modules; see lab/bytecode.py
+
+Inventory hosts with the same address share one container, named cistern-<lab_network>-<first host name>.
 """
 
 import argparse
@@ -27,15 +31,15 @@ from pathlib import Path
 LAB = Path(__file__).resolve().parent
 READY_SECONDS = 60
 BYTECODE = "/var/cache/lab-bytecode"  # as in lab/bytecode.py
-INOTIFY_INSTANCES = 1024  # a host takes five or six of them; 128 is usual
+INOTIFY_INSTANCES = 1024  # each host uses five or six; the kernel default is 128
 
 
 class LabError(Exception):
-    """Something an operator can act on; printed as one sentence."""
+    """An error that is printed without a traceback."""
 
 
 def run(*command, check=True):
-    """The output of a command; its own words when it fails."""
+    """Return a command's stdout. On failure, raise LabError, or return "" if `check` is false."""
     done = subprocess.run([str(part) for part in command], capture_output=True, text=True)
     if check and done.returncode != 0:
         raise LabError(f"`{' '.join(map(str, command))}` failed: {(done.stderr or done.stdout).strip()}")
@@ -54,64 +58,64 @@ def suite_of(host_vars):
 
 
 def read_inventory(path):
-    """The network of an inventory and its machines: [{name, names, address, suite, os_release, memory}]."""
+    """Return (network, subnet, [{name, names, address, suite, os_release, memory, keeps_bytecode}])."""
     tool = shutil.which("ansible-inventory", path=f"{sys.prefix}/bin:{LAB.parent}/.venv/bin:{os.environ['PATH']}")
     if not tool:
-        raise LabError("ansible-inventory is not installed: run `make setup-lab` first")
+        raise LabError("ansible-inventory is not installed. Run `make setup-lab`.")
     hostvars = json.loads(run(tool, "-i", path, "--list"))["_meta"]["hostvars"]
     if not hostvars:
         raise LabError(f"{path} has no hosts")
     by_address = {}
     for name in sorted(hostvars):
-        own = hostvars[name]
-        missing = [key for key in ("lab_network", "lab_subnet", "ansible_host") if key not in own]
+        variables = hostvars[name]
+        missing = [key for key in ("lab_network", "lab_subnet", "ansible_host") if key not in variables]
         if missing:
-            raise LabError(f"{name} in {path} has no {missing[0]}, so it is not a host of the lab")
-        by_address.setdefault(own["ansible_host"], []).append(name)
+            raise LabError(f"{name} in {path} is not a lab host: {missing[0]} is not set")
+        by_address.setdefault(variables["ansible_host"], []).append(name)
     machines = []
     for address, names in by_address.items():
-        own = hostvars[names[0]]
+        variables = hostvars[names[0]]
         machines.append(
             {
-                "name": f"cistern-{own['lab_network']}-{names[0]}",
+                "name": f"cistern-{variables['lab_network']}-{names[0]}",
                 "names": names,
                 "address": address,
-                "suite": suite_of(own),
-                "os_release": own.get("lab_os_release", ""),
-                "memory": own.get("lab_memory", ""),
-                "keeps_bytecode": own.get("lab_keeps_bytecode", False),
+                "suite": suite_of(variables),
+                "os_release": variables.get("lab_os_release", ""),
+                "memory": variables.get("lab_memory", ""),
+                "keeps_bytecode": variables.get("lab_keeps_bytecode", False),
             }
         )
-    return own["lab_network"], own["lab_subnet"], machines
+    return variables["lab_network"], variables["lab_subnet"], machines
 
 
 def containers(network=None):
-    """Our containers by name: {name: {recipe, state}}; of one network, or of all."""
+    """Return {name: {recipe, state}} for the lab containers of one network, or of all networks."""
     label = f"cistern.network={network}" if network else "cistern.network"
     found = json.loads(podman("ps", "--all", "--filter", f"label={label}", "--format", "json") or "[]")
     return {each["Names"][0]: {"recipe": each["Labels"]["cistern.recipe"], "state": each["State"]} for each in found}
 
 
 def start(machine, network, existing):
-    """Bring one machine to life; one whose description changed is made anew. Returns what was done."""
+    """Start a machine's container, recreating it if its definition has changed. Return the action taken."""
     recipe = hashlib.sha256(json.dumps(machine, sort_keys=True).encode()).hexdigest()[:12]
-    have = existing.get(machine["name"], {"recipe": None, "state": None})
-    if have["recipe"] == recipe:
-        if have["state"] == "running":
-            return "is up"
-        # One that was only created comes from a run that was interrupted before it was complete.
-        verb = {"exited": "start", "stopped": "start", "paused": "unpause"}.get(have["state"])
-        if verb:
-            podman(verb, machine["name"])
-            return "started again"
-    if have["state"]:
+    container = existing.get(machine["name"], {"recipe": None, "state": None})
+    if container["recipe"] == recipe:
+        if container["state"] == "running":
+            return "already up"
+        # A container in the `created` state was left incomplete by an interrupted run, and is recreated.
+        command = {"exited": "start", "stopped": "start", "paused": "unpause"}.get(container["state"])
+        if command:
+            podman(command, machine["name"])
+            return "started"
+    if container["state"]:
         podman("rm", "--force", "--time", "0", machine["name"])
     options = ["--systemd=always", "--name", machine["name"], "--hostname", machine["names"][0]]
-    # A rebooted machine keeps its hardware address; a new one each time would not be found until ARP entries age.
-    hardware = "02:00:" + ":".join(f"{int(part):02x}" for part in machine["address"].split("."))
-    # its firewall is its own, as its network is
+    # Use a fixed MAC address. With a new one, a rebooted host would be unreachable until ARP entries expire.
+    mac_address = "02:00:" + ":".join(f"{int(part):02x}" for part in machine["address"].split("."))
+    # Allow the host to manage the firewall in its network namespace.
     options += ["--cap-add", "NET_ADMIN"]
-    options += ["--network", f"cistern-{network}", "--ip", machine["address"], "--mac-address", hardware]
+    options += ["--network", f"cistern-{network}", "--ip", machine["address"], "--mac-address", mac_address]
     options += [word for name in machine["names"] for word in ("--network-alias", name)]
     options += ["--label", f"cistern.network={network}", "--label", f"cistern.recipe={recipe}"]
     if machine["memory"]:
@@ -122,23 +126,23 @@ def start(machine, network, existing):
     podman("start", machine["name"])
     if machine["keeps_bytecode"]:
         podman("exec", machine["name"], "mkdir", BYTECODE)
-    return "made"
+    return "created"
 
 
 def wait_until_ready(machine):
-    """systemd has finished booting and sshd answers. Returns what systemd says: running, or degraded."""
-    # Asked again and again: --wait would wait for ever for a systemd that is stuck.
-    ask = [LAB / "podman", "exec", machine["name"], "systemctl", "is-system-running"]
+    """Wait for systemd to finish booting and for sshd to respond. Return "running" or "degraded"."""
+    # Poll, because --wait has no timeout.
+    command = [LAB / "podman", "exec", machine["name"], "systemctl", "is-system-running"]
     deadline = time.monotonic() + READY_SECONDS
     state = ""
     while time.monotonic() < deadline:
-        state = subprocess.run(ask, capture_output=True, text=True).stdout.strip()
+        state = subprocess.run(command, capture_output=True, text=True).stdout.strip()
         if state in ("running", "degraded") and ssh_answers(machine["address"]):
             return state
         time.sleep(0.2)
     raise LabError(
-        f"{machine['name']} was not ready after {READY_SECONDS} s (systemd: {state or 'no answer'}); "
-        f"`lab/podman exec {machine['name']} journalctl --priority warning` says more"
+        f"{machine['name']} was not ready after {READY_SECONDS} s (systemd: {state or 'no response'}). "
+        f"For details, run `lab/podman exec {machine['name']} journalctl --priority warning`."
     )
 
 
@@ -151,19 +155,19 @@ def ssh_answers(address):
 
 
 def raise_inotify_limit():
-    """Root's inotify instances are shared by the systemds of all hosts; without one, a host hangs half-booted."""
+    """Raise the inotify instance limit. All hosts share root's quota, and systemd hangs at boot if it runs out."""
     limit = Path("/proc/sys/fs/inotify/max_user_instances")
     if int(limit.read_text()) < INOTIFY_INSTANCES:
         as_root = [] if os.geteuid() == 0 else ["sudo"]
         run(*as_root, "sh", "-c", f"echo {INOTIFY_INSTANCES} > {limit}")
-        print(f"fs.inotify.max_user_instances raised to {INOTIFY_INSTANCES} until this machine boots again")
+        print(f"Raised fs.inotify.max_user_instances to {INOTIFY_INSTANCES} until the next reboot")
 
 
 def make_image(suite):
-    """The image of a suite; making a new one takes a minute and says so on stderr."""
+    """Return the image name for a release. Building a missing image takes about a minute."""
     done = subprocess.run([LAB / "image", *([suite] if suite else [])], stdout=subprocess.PIPE, text=True)
     if done.returncode:
-        raise LabError(f"there is no image for {suite or 'this machine'}")
+        raise LabError(f"could not build the host image for {suite or 'the default release'}")
     return done.stdout.strip()
 
 
@@ -176,34 +180,34 @@ def up(path):
         machine["image"] = images[machine["suite"]]
     raise_inotify_limit()
     existing = containers(network)
-    gone = set(existing) - {machine["name"] for machine in machines}
-    if gone:
-        podman("rm", "--force", "--time", "0", *gone)
+    obsolete = set(existing) - {machine["name"] for machine in machines}
+    if obsolete:
+        podman("rm", "--force", "--time", "0", *obsolete)
     if subprocess.run([LAB / "podman", "network", "exists", f"cistern-{network}"]).returncode:
         podman("network", "create", "--subnet", subnet, "--label", "cistern.lab=network", f"cistern-{network}")
     with ThreadPoolExecutor() as pool:
-        done = list(pool.map(lambda machine: start(machine, network, existing), machines))
+        actions = list(pool.map(lambda machine: start(machine, network, existing), machines))
         states = list(pool.map(wait_until_ready, machines))
-    for machine, what, state in zip(machines, done, states, strict=True):
-        print(f"{machine['name']:<32} {machine['address']:<16} {what}, {state}")
+    for machine, action, state in zip(machines, actions, states, strict=True):
+        print(f"{machine['name']:<32} {machine['address']:<16} {action}, {state}")
 
 
 def show(path):
     existing = containers()
     _, _, machines = read_inventory(path)
     for machine in machines:
-        state = existing.get(machine["name"], {"state": "not there"})["state"]
+        state = existing.get(machine["name"], {"state": "not created"})["state"]
         print(f"  {', '.join(machine['names']):<26} {machine['address']:<15} {machine['name']:<30} {state}")
     first = machines[0]
     print(f"""
-  log in      ssh -i lab/.state/id_ed25519 -o UserKnownHostsFile=lab/.state/known_hosts ops@{first["address"]}
-  or, as root lab/podman exec -it {first["name"]} bash
-  reboot      lab/podman restart {first["name"]}
-  next        . .venv/bin/activate; change something in {path}/group_vars, then
-              ansible-playbook -i {path} playbooks/site.yml --check --diff     # what would be done
-              ansible-playbook -i {path} playbooks/site.yml                    # do it
-              make verify INVENTORY={path}                                     # prove it
-  the end     make down""")
+  SSH         ssh -i lab/.state/id_ed25519 -o UserKnownHostsFile=lab/.state/known_hosts ops@{first["address"]}
+  Root shell  lab/podman exec -it {first["name"]} bash
+  Reboot      lab/podman restart {first["name"]}
+  Next steps  Run `. .venv/bin/activate`, edit {path}/group_vars, then:
+              ansible-playbook -i {path} playbooks/site.yml --check --diff     # preview the change
+              ansible-playbook -i {path} playbooks/site.yml                    # apply it
+              make verify INVENTORY={path}                                     # verify the result
+  Clean up    make down""")
 
 
 def down(path, images):
@@ -219,24 +223,24 @@ def down(path, images):
         listed = podman("images", "--quiet", "--filter", "reference=localhost/cistern-lab").split()
         if listed:
             podman("rmi", "--force", *sorted(set(listed)))
-    print(f"removed {len(names)} hosts" + (" and the host images" if images else ""))
+    print(f"Removed {len(names)} hosts" + (" and the host images" if images else ""))
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("verb", choices=["up", "show", "down"])
+    parser.add_argument("command", choices=["up", "show", "down"])
     parser.add_argument("-i", "--inventory", type=Path)
-    parser.add_argument("--all", action="store_true", help="down: the hosts of every inventory")
-    parser.add_argument("--images", action="store_true", help="down: the host images too")
+    parser.add_argument("--all", action="store_true", help="with down: remove the hosts of all inventories")
+    parser.add_argument("--images", action="store_true", help="with down --all: also remove the host images")
     args = parser.parse_args()
     if args.images and not args.all:
-        parser.error("the images belong to every inventory: --images goes with --all")
-    if not args.inventory and not (args.verb == "down" and args.all):
-        parser.error("which inventory? -i PATH")
+        parser.error("--images requires --all, because all inventories share the images")
+    if not args.inventory and not (args.command == "down" and args.all):
+        parser.error("specify an inventory with -i PATH")
     os.chdir(LAB.parent)
-    if args.verb == "up":
+    if args.command == "up":
         up(args.inventory)
-    elif args.verb == "show":
+    elif args.command == "show":
         show(args.inventory)
     else:
         down(args.inventory, args.images)

@@ -1,16 +1,16 @@
-"""The keys that every application has: the baseline of the role app_env."""
+"""Generate the table of default .env keys for the app_env role."""
 
 from generator.markdown import code, table
 from generator.sources import load
 
 BASELINE = """
-# Keys of the baseline
+# Default keys
 
-What `app_env` is laid over.
+These keys are written to every `.env` file. Override them or add others with `app_env`.
 
 """
 
 
 def baseline():
     keys = load("plugins/plugin_utils/app_env/data/baseline.yml")
-    return BASELINE + table(("key", "value"), *((f"`{key}`", code(value)) for key, value in keys.items()))
+    return BASELINE + table(("Key", "Value"), *((f"`{key}`", code(value)) for key, value in keys.items()))

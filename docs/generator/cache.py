@@ -1,19 +1,19 @@
-"""The guide's key families, times to live and events: the baseline of the cache role."""
+"""Generate the tables of default key families, TTLs and invalidation rules for the cache role."""
 
 from generator.markdown import code, table
 from generator.sources import load
 
 FAMILIES = """
-# Key families of the baseline
+# Default key families
 
-What `cache_families` is laid over. A placeholder matches anything but a colon. A key that is warmed lives up to
-*jitter* shorter than its time to live.
+Override these or add others with `cache_families`. A placeholder matches any characters except a colon. Cache warming
+shortens each key's TTL by a random amount of up to *jitter*.
 
 """
 EVENTS = """
-# What is dropped at which event
+# Default invalidation rules
 
-The rules of the baseline, by event. `*` matches anything.
+Each event deletes the keys that match its patterns. `*` matches any characters.
 
 """
 
@@ -21,7 +21,7 @@ The rules of the baseline, by event. `*` matches anything.
 def families():
     baseline = load("plugins/plugin_utils/cache/data/baseline.yml")
     ttls, events = baseline["cache_ttls"], baseline["cache_events"]
-    found = baseline["cache_families"]
+    key_families = baseline["cache_families"]
     rows = [
         (
             f"`{name}`",
@@ -31,15 +31,15 @@ def families():
             f"{each['jitter']} %",
             each["type"],
         )
-        for name, each in found.items()
+        for name, each in key_families.items()
     ]
     return (
         FAMILIES
-        + table(("family", "what", "key", "time to live", "jitter", "type"), *rows)
-        + "\n# Times to live of the baseline\n\n"
-        + table(("name", "seconds"), *((f"`{name}`", code(seconds)) for name, seconds in ttls.items()))
+        + table(("Family", "Description", "Key", "TTL", "Jitter", "Type"), *rows)
+        + "\n# Default TTLs\n\n"
+        + table(("Name", "Seconds"), *((f"`{name}`", code(seconds)) for name, seconds in ttls.items()))
         + EVENTS
-        + table(("event", "arguments", "family", "dropped"), *dropped(events, found))
+        + table(("Event", "Arguments", "Family", "Deleted keys"), *dropped(events, key_families))
     )
 
 

@@ -1,4 +1,4 @@
-"""What changes: the fragments that no release has taken yet, and below them the releases."""
+"""Generate CHANGELOG.md from the unreleased fragments and the past releases."""
 
 import textwrap
 
@@ -7,14 +7,14 @@ from generator.sources import ROOT, load
 
 ABOUT = """# Changelog
 
-The format is that of [Keep a Changelog](https://keepachangelog.com/en/1.1.0/).
-One line is one change that an operator sees.
+The format follows [Keep a Changelog](https://keepachangelog.com/en/1.1.0/).
+Each entry describes one change that affects operators.
 """
 
 
 def changelog():
     text = HEADER.format("changelogs/") + ABOUT + unreleased()
-    # what antsibull-changelog has written, from its first release on
+    # antsibull-changelog creates this file at the first release.
     releases = ROOT / "changelogs/releases.md"
     written = releases.read_text(encoding="utf-8") if releases.exists() else ""
     return text + ("\n<a id=" + written.partition("\n<a id=")[2] if written else "")

@@ -1,4 +1,4 @@
-"""The directives that the redis role knows."""
+"""Generate the reference of the redis.conf directives that the redis role supports."""
 
 import re
 import sys
@@ -7,15 +7,15 @@ from generator.markdown import HEADER, code, table
 from generator.sources import assigned, load, text_of
 
 DATA = "plugins/plugin_utils/redis/data/directives.yml"
-DIRECTIVES = """# Directives of redis.conf
+DIRECTIVES = """# redis.conf directives
 
-What `redis_config`, `redis_group_config` and `redis_host_config` may hold. The value is in the server's own spelling;
-booleans are booleans, a list repeats a directive that may be repeated, `null` takes a directive away, `''` is an empty
-value. *Default* is what the server has where nothing is written. *Change* says how a run makes a new value effective:
-`live` while the server runs, `restart` by restarting it.
+These directives can be set in `redis_config`, `redis_group_config` and `redis_host_config`. Values use redis.conf syntax.
+Use YAML booleans for yes and no, a list for a repeatable directive, `null` to remove a directive, and `''` for an empty
+value. *Default* is the server's built-in value. *Applied* shows how a change takes effect: `live` on the running server,
+or by a `restart`.
 
 """
-# Keys of a line of directives.yml; a new one has to be shown below before the page can be made again.
+# The keys of a directives.yml entry that this page can render. An unknown key stops generation.
 KEYS = {
     "type",
     "values",
@@ -34,61 +34,61 @@ KEYS = {
     "package",
 }
 NOTES = {
-    "secret": "never shown",
-    "many": "may be repeated",
+    "secret": "redacted in output",
+    "many": "repeatable",
     "file_only": "not in `CONFIG GET`",
     "package": "packages of packages.redis.io only",
 }
 
 
 def at_versions(value, show):
-    """A value of the schema that may differ by version."""
+    """Format a schema value, which may be a {version: value} mapping, with `format_value`."""
     if not isinstance(value, dict):
         return show(value)
-    (_first, usual), *later = value.items()
-    said = [f"{'Valkey' if version == 'valkey' else 'from ' + version}: {show(one)}" for version, one in later]
-    return "; ".join([show(usual), *said])
+    (_first, base_value), *later = value.items()
+    parts = [f"{'Valkey' if version == 'valkey' else 'from ' + version}: {show(one)}" for version, one in later]
+    return "; ".join([show(base_value), *parts])
 
 
-def value_of(line):
-    """What the value of a directive looks like."""
-    said = [line["type"]]
-    if "values" in line:
-        words = line["values"]
-        said.append(at_versions(words, lambda one: code(one) if isinstance(one, str) else " ".join(map(code, one))))
-    for key, say in (("count", "{} of them"), ("min", "at least {}"), ("max", "at most {}")):
-        if key in line:
-            said.append(at_versions(line[key], lambda one, say=say: "no limit" if one is None else say.format(one)))
-    return ", ".join(said)
+def value_of(entry):
+    """Describe a directive's type, choices and range."""
+    parts = [entry["type"]]
+    if "values" in entry:
+        choices = entry["values"]
+        parts.append(at_versions(choices, lambda one: code(one) if isinstance(one, str) else " ".join(map(code, one))))
+    for key, say in (("count", "{} values"), ("min", "at least {}"), ("max", "at most {}")):
+        if key in entry:
+            parts.append(at_versions(entry[key], lambda one, say=say: "no limit" if one is None else say.format(one)))
+    return ", ".join(parts)
 
 
 def change_of(live):
     if isinstance(live, str):
-        return f"live from {live}, before by restart"
+        return f"live since {live}; restart in earlier versions"
     return at_versions(live, lambda one: "live" if one else "restart")
 
 
-def versions_of(line):
-    if line.get("valkey") == "only":
+def versions_of(entry):
+    if entry.get("valkey") == "only":
         return "Valkey only"
-    said = [f"{word} {line[key]}" for key, word in (("since", "from"), ("until", "up to")) if key in line]
-    return " ".join(said) + (", and Valkey" if line.get("valkey") else "")
+    parts = [f"{word} {entry[key]}" for key, word in (("since", "from"), ("until", "up to")) if key in entry]
+    return " ".join(parts) + (", and Valkey" if entry.get("valkey") else "")
 
 
 def rows_of(schema):
-    for name, line in schema.items():
-        if set(line) - KEYS:
-            sys.exit(f"docs/generate.py: {name} has {', '.join(sorted(set(line) - KEYS))}, which it cannot show yet")
-        if "alias" in line:
-            yield f"`{name}`", f"another name of `{line['alias']}`", "", "", versions_of(line), ""
+    for name, entry in schema.items():
+        if set(entry) - KEYS:
+            sys.exit(f"{DATA}: {name} has unsupported keys: {', '.join(sorted(set(entry) - KEYS))}. Extend {__file__}.")
+        if "alias" in entry:
+            yield f"`{name}`", f"alias of `{entry['alias']}`", "", "", versions_of(entry), ""
         else:
-            default = at_versions(line["default"], code) if "default" in line else "none"
-            notes = ", ".join(say for key, say in NOTES.items() if line.get(key))
-            yield f"`{name}`", value_of(line), default, change_of(line["live"]), versions_of(line), notes
+            default = at_versions(entry["default"], code) if "default" in entry else "none"
+            notes = ", ".join(note for key, note in NOTES.items() if entry.get(key))
+            yield f"`{name}`", value_of(entry), default, change_of(entry["live"]), versions_of(entry), notes
 
 
 def types_of(text):
-    """What the comment on top of the schema says of the types; it has to have these words."""
+    """Extract the type descriptions from the schema's header comment, starting at "Types of one argument:"."""
     found = re.search(r"^# Types of one argument:.*?(?=^#?\n)", text, re.MULTILINE | re.DOTALL)
     return re.sub(r"^# ?", "", found[0], flags=re.MULTILINE).strip()
 
@@ -100,10 +100,10 @@ def directives():
     return (
         HEADER.format(DATA)
         + DIRECTIVES
-        + "## Baseline\n\nWhat the role writes where the inventory says nothing else.\n\n"
-        + table(("directive", "value"), *((f"`{name}`", code(value)) for name, value in baseline.items()))
-        + "\n## Computed\n\nRefused in the settings: the toolkit writes them itself, or they are the server's own.\n\n"
-        + table(("directive", "instead"), *((f"`{name}`", say) for name, say in sorted(computed.items())))
-        + f"\n## Types\n\n```text\n{types_of(text_of(DATA))}\n```\n\n## All\n\n"
-        + table(("directive", "value", "default", "change", "Redis", "notes"), *rows_of(schema))
+        + "## Baseline\n\nThe role writes these values unless the inventory overrides them.\n\n"
+        + table(("Directive", "Value"), *((f"`{name}`", code(value)) for name, value in baseline.items()))
+        + "\n## Managed directives\n\nThe role or the server manages these directives. Setting one is an error.\n\n"
+        + table(("Directive", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items())))
+        + f"\n## Types\n\n```text\n{types_of(text_of(DATA))}\n```\n\n## All directives\n\n"
+        + table(("Directive", "Value", "Default", "Applied", "Redis versions", "Notes"), *rows_of(schema))
     )

@@ -1,4 +1,4 @@
-"""Ansible's documentation as Markdown."""
+"""Convert Ansible documentation to Markdown."""
 
 import re
 
@@ -7,16 +7,16 @@ REFERENCE = "https://github.com/cistern/core/blob/main/docs/reference/"
 
 
 def code(value):
-    """A value as inline code, as the inventory spells it."""
+    """Format a value as inline code in YAML syntax."""
     text = f"[{', '.join(map(str, value))}]" if isinstance(value, list) else str(value)
     return f"`{text.lower() if isinstance(value, bool) else text}`" if text else "`''`"
 
 
 def prose(text):
-    """Ansible's markup as Markdown; each item of a list is a paragraph."""
+    """Convert Ansible markup such as O(), C() and L() to Markdown. Each item of a list becomes a paragraph."""
     if isinstance(text, list):
         return "\n\n".join(prose(line) for line in text)
-    # what another role or entry point has is told by its name, and a page beside this one by its file
+    # Shorten references to options of other roles to their names, and make links to reference pages relative.
     text = re.sub(r"O\([\w.]+#role:\w+:", "O(", text).replace(REFERENCE, "")
     text = re.sub(r"O\(([a-z_]+)=([^)]*)\)", r"`\1: \2`", text)
     text = re.sub(r"\bP\(([\w.]+)#\w+\)", r"`\1`", text)
@@ -33,23 +33,23 @@ def table(*rows):
 
 
 def facts(option):
-    """Type, default and choices of a variable or an option, on one line."""
-    found = [option["type"] + (f" of {option['elements']}" if "elements" in option else "")]
+    """Return the type, default and choices of an option on one line."""
+    parts = [option["type"] + (f" of {option['elements']}" if "elements" in option else "")]
     if option.get("required"):
-        found.append("required")
+        parts.append("required")
     elif "default" in option:
         default = option["default"]
-        words = isinstance(default, str) and " " in default  # one that depends on another variable is told in words
-        found.append(f"default {default if words else code(default)}")
+        is_description = isinstance(default, str) and " " in default  # a description of a computed default, not a literal
+        parts.append(f"default {default if is_description else code(default)}")
     if "choices" in option:
-        found.append("one of " + ", ".join(code(choice) for choice in option["choices"]))
-    return " · ".join(found)
+        parts.append("one of " + ", ".join(code(choice) for choice in option["choices"]))
+    return " · ".join(parts)
 
 
 def options(of, path=""):
-    """Rows of a table of options, those inside others with a dotted name."""
+    """Yield (name, type and default, description) for each option. Nested options have dotted names."""
     for name, option in of.items():
         yield f"`{path}{name}`", facts(option), prose(option["description"])
-        # those of a role's specification are called otherwise
+        # Modules use `suboptions`; role argument specs use `options`.
         inner = option.get("suboptions") or option.get("options", {})
         yield from options(inner, f"{path}{name}.")

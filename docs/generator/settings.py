@@ -1,4 +1,4 @@
-"""The PostgreSQL settings of the citus role: what it writes, what it computes, and which names of Citus it knows."""
+"""Generate the reference of the PostgreSQL and Citus settings of the citus role."""
 
 from generator.markdown import code, table
 from generator.sources import assigned, load, run
@@ -8,39 +8,38 @@ MACHINES = {
     "64 GB, 16 cores, 9 nodes": ({"memory_mb": 65536, "cores": 16}, 9),
 }
 BASELINE = """
-# Settings of PostgreSQL
+# PostgreSQL settings
 
-What `citus_config`, `citus_group_config` and `citus_host_config` may hold: any setting in the server's own spelling,
-laid over the baseline in this order. Booleans are booleans, a list is written with commas, `null` takes a setting away,
-`''` is an empty value. The server itself reads them before they replace anything.
+`citus_config`, `citus_group_config` and `citus_host_config` accept any setting in postgresql.conf syntax, and override
+the baseline in that order. Use YAML booleans for on and off, a list for comma-separated values, `null` to remove a
+setting, and `''` for an empty value. PostgreSQL validates the new configuration before it replaces the current one.
 
 ## Baseline
 
-What the role writes where the inventory says nothing else. Memory follows from the machine, background processes from
-its cores, and connections from the number of nodes: each node has room for its own clients, for a pool of connections
-from every node, and for operators. So `max_connections` is `citus_client_connections`, here {clients}, plus the nodes
-times `citus.max_shared_pool_size`, plus `superuser_reserved_connections`. There is room for {room} nodes, or twice as
-many, and so on, so that one that joins does not make all others restart.
+The role writes these values unless the inventory overrides them. Memory settings depend on the host's RAM, worker
+processes on its cores, and connection limits on the number of nodes. `max_connections` is `citus_client_connections`
+({clients} in this table), plus `citus.max_shared_pool_size` for each node, plus `superuser_reserved_connections`. The
+node count is rounded up to {room}, or to twice or four times that and so on, so adding a node rarely restarts the others.
 
 """
 COMPUTED = """
-## Computed
+## Managed settings
 
-Refused in the settings: the toolkit writes them itself, or they are the server's own. `output_plugin_libraries` is
-written where the installed server knows it: from {since}, and in every later major version.
+The role or the server manages these settings. Setting one is an error. `output_plugin_libraries` is written only for
+PostgreSQL releases that support it: from {since}, and all later major versions.
 
 """
 NAMES = """
-## Settings of Citus
+## Citus settings
 
-PostgreSQL takes any name with a dot, so the check has a list of those of Citus. The column *Citus* is empty where all
-series from 12.1 on have the setting.
+PostgreSQL accepts any name that contains a dot, so the role validates `citus.*` names against this list. An empty
+*Citus versions* cell means that all versions since 12.1 have the setting.
 
 """
 
 
 def settings():
-    """Sections of the page that has the role's variables."""
+    """Return the sections that follow the variables on the citus role's page."""
     pure = run("plugins/module_utils/citus/server/settings.py")
     options = load("roles/citus/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     clients = options["citus_client_connections"]["default"]
@@ -49,20 +48,20 @@ def settings():
     since = ", ".join(f"{major}.{minor}" for major, minor in sorted(pure.PLUGIN_LIST_SINCE.items()))
     return (
         BASELINE.format(clients=clients, room=pure.LEAST_ROOM)
-        + table(("setting", *MACHINES), *outcome(pure, clients))
+        + table(("Setting", *MACHINES), *outcome(pure, clients))
         + COMPUTED.format(since=since)
-        + table(("setting", "instead"), *((f"`{name}`", say) for name, say in sorted(computed.items())))
+        + table(("Setting", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items())))
         + NAMES
-        + table(("setting", "Citus"), *((f"`{name}`", versions_of(rule)) for name, rule in known.items()))
+        + table(("Setting", "Citus versions"), *((f"`{name}`", versions_of(rule)) for name, rule in known.items()))
     )
 
 
 def outcome(pure, clients):
-    """Rows of settings, with a column for each machine."""
+    """Return the baseline as table rows, with one column for each of MACHINES."""
     columns = [pure.baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
     return [(f"`{name}`", *(code(column[name]) for column in columns)) for name in columns[0]]
 
 
 def versions_of(rule):
-    said = {"since": "from {}", "until": "before {}"}
-    return ", ".join(say.format(rule[key]) for key, say in said.items() if key in rule)
+    templates = {"since": "from {}", "until": "before {}"}
+    return ", ".join(template.format(rule[key]) for key, template in templates.items() if key in rule)

@@ -1,4 +1,4 @@
-"""What the pages are made from: files of the repository, read without running a playbook."""
+"""Read documentation sources from the repository without running Ansible. Paths are relative to ROOT."""
 
 import ast
 import importlib.util
@@ -18,7 +18,7 @@ def load(path):
 
 
 def assigned(path):
-    """{name: value} of what a Python file assigns as literals, without running it."""
+    """Return {name: value} for COMPUTED, DOCUMENTATION, EXAMPLES and RETURN in a Python file, without importing it."""
     names = ("COMPUTED", "DOCUMENTATION", "EXAMPLES", "RETURN")
     return {
         node.targets[0].id: ast.literal_eval(node.value)
@@ -28,7 +28,7 @@ def assigned(path):
 
 
 def documentation(path):
-    """The documentation of a module, with the options of the fragments that it extends."""
+    """Return a module's parsed DOCUMENTATION, including the options of its documentation fragments."""
     spec = yaml.safe_load(assigned(path)["DOCUMENTATION"])
     for name in spec.pop("extends_documentation_fragment", []):
         file, _dot, part = name.removeprefix("cistern.core.").partition(".")
@@ -40,7 +40,7 @@ def documentation(path):
 
 
 def run(path):
-    """A Python file of ours that imports nothing of Ansible, as a module: for what it computes."""
+    """Import a Python file by path. The file must not import Ansible."""
     spec = importlib.util.spec_from_file_location(Path(path).stem, ROOT / path)
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)

@@ -1,4 +1,4 @@
-"""Makes the tables of the database that are missing: `migrate.py chat.sql`, started in the folder of the .env."""
+"""Create missing database tables. Run `migrate.py chat.sql` in the directory that contains `.env`."""
 
 import re
 import sys
@@ -17,15 +17,15 @@ text = Path(sys.argv[1]).read_text(encoding="utf-8")
 tables = re.findall(r"CREATE TABLE IF NOT EXISTS (\w+)", text)
 try:
     with psycopg.connect(Settings().database_url.get_secret_value(), autocommit=True) as connection:
-        # until this connection ends: another host may be at it
+        # Another host may be migrating too. The lock is held until the connection closes.
         connection.execute("SELECT pg_advisory_lock(hashtext('migrate'))")
         if closed := connection.execute(CLOSED, [tables]).fetchall():
             sys.exit(
-                "[APP_TABLES_WRONG_OWNER] Tables of another role are in its place: "
+                "[APP_TABLES_WRONG_OWNER] The application cannot access tables that another role owns. To fix this, run: "
                 f"{'; '.join(row[0] for row in closed)}"
             )
         if connection.execute(MISSING, [tables]).fetchone()[0]:
             connection.execute(text)
-            print("[APP_CREATE_TABLES] made the tables of the chat")
+            print("[APP_CREATE_TABLES] created the chat tables")
 except psycopg.Error as error:
-    sys.exit(f"[APP_MIGRATION_FAILED] The database says: {error}")
+    sys.exit(f"[APP_MIGRATION_FAILED] Cannot create the chat tables: {error}")

@@ -9,7 +9,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-# What a release installs: the version of the extension, and that of citus_columnar.
+# {release: (citus extension version, citus_columnar extension version)}
 RELEASES = {"13.0.5": ("13.0-1", "12.2-1"), "13.2.1": ("13.2-1", "13.2-1"), "13.2.2": ("13.2-1", "13.2-1")}
 
 CONTROL = """\
@@ -24,13 +24,13 @@ Provides: postgresql-{postgresql}-citus
 Conflicts: postgresql-{postgresql}-citus
 Replaces: postgresql-{postgresql}-citus
 Description: stand-in for Citus, for Cistern's tests
- Not Citus, and nothing of it: what its functions, views and settings answer
- to those who look after a cluster, without distributed tables.
+ Imitates the administrative functions, views and settings of Citus.
+ It contains no Citus code and does not distribute rows.
 """
 
 NOTICE = """\
-This is a stand-in for the Citus extension, written for the tests of Cistern. It is not Citus and contains nothing of
-it: no row leaves the coordinator. Its names are those of Citus, so that what is written for Citus can be tried.
+This is a stand-in for the Citus extension, written for Cistern's tests. It contains no Citus code, and all rows stay
+on the coordinator. It uses the same names as Citus so that tools written for Citus can be tested.
 """
 
 
@@ -39,7 +39,7 @@ def run(*command, cwd=None):
 
 
 def headers(work, postgresql):
-    """The server's headers. Their package wants LLVM, which is hundreds of megabytes and is not needed here."""
+    """Return the directory of the server headers. Extract them if needed, because their package depends on LLVM."""
     found = Path(f"/usr/include/postgresql/{postgresql}/server")
     if found.is_dir():
         return found
@@ -65,7 +65,7 @@ def number(version):
 
 
 def scripts(sources, name, version):
-    """Those that lead to a version, by their names, and none that leads beyond it. A folder is a script in parts."""
+    """Yield (file name, SQL) for the extension scripts up to `version`. A directory's files form one script."""
     for path in sources.glob(f"{name}--*"):
         if number(path.name.removesuffix(".sql").split("--")[-1]) <= number(version):
             parts = sorted(path.iterdir()) if path.is_dir() else [path]
@@ -78,16 +78,16 @@ def build(sources, include, work, output, version, postgresql):
     root = work / version
     library = root / f"usr/lib/postgresql/{postgresql}/lib"
     share = root / f"usr/share/postgresql/{postgresql}/extension"
-    about = root / "usr/share/doc" / package
-    for folder in (library, share, about, root / "DEBIAN"):
+    doc = root / "usr/share/doc" / package
+    for folder in (library, share, doc, root / "DEBIAN"):
         folder.mkdir(parents=True)
     compile_library(sources, include, version, extension, library / "citus.so")
-    for name, its_version in (("citus", extension), ("citus_columnar", columnar)):
+    for name, extension_version in (("citus", extension), ("citus_columnar", columnar)):
         control = (sources / f"{name}.control").read_text(encoding="utf-8")
-        (share / f"{name}.control").write_text(control.replace("@VERSION@", its_version), encoding="utf-8")
-        for script, text in scripts(sources, name, its_version):
+        (share / f"{name}.control").write_text(control.replace("@VERSION@", extension_version), encoding="utf-8")
+        for script, text in scripts(sources, name, extension_version):
             (share / script).write_text(text, encoding="utf-8")
-    (about / "NOTICE").write_text(NOTICE, encoding="utf-8")
+    (doc / "NOTICE").write_text(NOTICE, encoding="utf-8")
     (root / "DEBIAN/control").write_text(
         CONTROL.format(
             package=package,

@@ -1,4 +1,4 @@
-# Laid over the inventory of the cluster: the machine that is spare has an application, which gets its .env.
+# Added to the cluster inventory: the spare machine becomes an application host and receives a .env file.
 all:
   children:
     app:

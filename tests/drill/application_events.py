@@ -1,4 +1,4 @@
-"""The example application as the client that all faults are seen from: people who chat, and what they notice."""
+"""Drill events as seen by simulated users of the example application."""
 
 import subprocess
 import sys
@@ -14,35 +14,35 @@ from write_ledger import Errors, Write, gaps, gather
 
 EVENTS = Events()
 event = EVENTS.event
-# Of each pair one writes, and two read.
+# Each pair has one writer and two readers.
 PAIRS = 70
-# Seconds in which a database that is restarted in order takes nobody.
+# Maximum write downtime in seconds for a clean database restart.
 RESTARTED = 15
 # Maximum time without a cache after Sentinel has detected the loss of the primary.
 CACHE_RECOVERY_SECONDS = 4
 
 
 class People(Chatting):
-    """Their account as that of a load. A request that fails, or an answer that is wrong, is a problem of the event."""
+    """Adapts the chat users to the interface of Load. A failed request or an incorrect response fails the event."""
 
     def __exit__(self, *error):
-        # what they still wait for is answered after it
+        # Requests in progress complete after this time.
         self.ended = time.monotonic()
         super().__exit__(*error)
 
     @property
     def began(self):
-        """When all were registered, and the first of them wrote."""
+        """The time of the first completed write, after all users have registered."""
         return min(at for pair in self.pairs for at in pair.writes)
 
     def wait_steady(self, _seconds=1.0, within=60):
         self.go_on(seconds=within)
 
     def verify(self):
-        """What is lost was counted at the end of the block."""
+        """Do nothing: lost writes are counted when the load stops."""
 
     def forget(self):
-        """Their conversations go with the hosts."""
+        """Do nothing: the conversations are removed with the hosts."""
 
     def gaps(self):
         return gaps([at for pair in self.pairs for at in pair.writes], self.began, self.ended)
@@ -51,13 +51,13 @@ class People(Chatting):
         writes = [
             [Write(writer, n, at, at) for n, at in enumerate(pair.writes)] for writer, pair in enumerate(self.pairs)
         ]
-        # at the end each reads once more, when all have come to rest
+        # Exclude the final consistency reads, which happen after the load has stopped.
         reads = [at for pair in self.pairs for at in pair.reads if at <= self.ended]
         return gather("", self.began, self.ended, writes, reads, 0, self.lost, Errors(self.began))
 
 
 class Platform(Watched):
-    """A cache under Sentinel, a database, and the application on two hosts."""
+    """A Sentinel deployment, a Citus cluster, and the application on two hosts."""
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
@@ -76,21 +76,21 @@ class Platform(Watched):
         return self.load
 
     def wait_for_status(self, status):
-        self.wait(f"/health says {status}", lambda: self.load.status() == {status})
+        self.wait(f"/health to report {status}", lambda: self.load.status() == {status})
 
     def without_cache(self):
-        """Return for how long the application had none, as a sentence."""
-        return f"/health said degraded for {self.load.spent('degraded'):.1f} s"
+        """Describe how long the application ran without its cache."""
+        return f"/health reported degraded for {self.load.spent('degraded'):.1f} s"
 
 
-@event("app-switchover", "planned switchover of the cache", lost=0, gap=NO_GAP)
+@event("app-switchover", "planned Redis switchover", lost=0, gap=NO_GAP)
 def switchover(platform):
     platform.verb("redis_failover")
     platform.wait_for_status("ok")
     return platform.without_cache()
 
 
-@event("app-primary-gone", "the cache's primary killed (SIGKILL), down until there is another", lost=0, gap=SWITCHOVER)
+@event("app-primary-gone", "Redis primary killed (SIGKILL), kept down until failover", lost=0, gap=SWITCHOVER)
 def primary_gone(platform):
     from events import primary_gone as gone
 
@@ -106,7 +106,7 @@ def emptied(platform):
     platform.primary().direct().flushall()
 
 
-@event("app-no-redis", "all of Redis stopped for 10 s", lost=0, gap=SWITCHOVER)
+@event("app-no-redis", "all Redis servers stopped for 10 s", lost=0, gap=SWITCHOVER)
 def no_redis(platform):
     for node in platform.nodes.values():
         node.run(f"systemctl stop {node.unit}")
@@ -117,21 +117,21 @@ def no_redis(platform):
     return platform.without_cache()
 
 
-@event("app-database", "the database restarted", lost=0, gap=RESTARTED)
+@event("app-database", "database restart", lost=0, gap=RESTARTED)
 def database(platform):
     platform.database.run(f"systemctl restart {platform.database.unit}")
     platform.wait_for_status("ok")
 
 
-@event("app-password", "another password of Redis, and back (`redis_rotate.yml`)", lost=0, gap=NO_GAP)
+@event("app-password", "Redis password rotated and reverted (`redis_rotate.yml`)", lost=0, gap=NO_GAP)
 def password(platform):
-    former = next(iter(platform.nodes.values())).vars["redis_password"]
-    for secret in ("another#throw-away$`x`", former):
+    original = next(iter(platform.nodes.values())).vars["redis_password"]
+    for secret in ("another#throw-away$`x`", original):
         platform.verb("redis_rotate", redis_password=secret, redis_rotate_seconds=5)
     platform.wait_for_status("ok")
 
 
-@event("app-version", "a new version of the application, host by host, and back", lost=0, gap=NO_GAP)
+@event("app-version", "rolling application upgrade and rollback", lost=0, gap=NO_GAP)
 def version(platform):
     for more in ({"__app_example_dir": "/opt/next"}, None):
-        assert platform.run(more).changed, "nothing was changed"
+        assert platform.run(more).changed, "the playbook reported no changes"

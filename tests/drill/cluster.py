@@ -1,4 +1,4 @@
-"""The cluster that the drill breaks, as its nodes describe it."""
+"""The Redis Cluster under test, and its state as reported by the nodes."""
 
 import collections
 import dataclasses
@@ -10,7 +10,7 @@ from deployment import Deployment
 
 
 class Cluster(Deployment):
-    """A Redis Cluster on three machines; with joined.yml, a fourth one has a shard more."""
+    """A Redis Cluster on three machines. joined.yml adds a shard on a fourth machine."""
 
     name = "feed"
     timeout = "cluster-node-timeout"
@@ -25,25 +25,25 @@ class Cluster(Deployment):
         self.creating = None
 
     def declare(self, has_joined):
-        """Let the runs from now on have the shard more, or not; nothing is run."""
+        """Include or exclude the extra shard in the inventory of later runs."""
         self.options = self._joining if has_joined else []
         self.nodes = self._many if has_joined else self._few
 
     def new_load(self):
-        some = next(iter(self.nodes.values()))
-        where = [(node.address, node.port) for node in self._few.values()]
-        # who fails takes the slots that it has now
-        parts = None if self.flaws() else self.owners()
-        comes = {"ca": some.ca, "user": some.user, "shown": some.shown()}
-        self.load = ClusterLoad(where, some.vars["redis_password"], parts, **comes)
+        first_node = next(iter(self.nodes.values()))
+        endpoints = [(node.address, node.port) for node in self._few.values()]
+        # Group the slots by their current owner, so that downtime is measured per shard.
+        slot_owners = None if self.flaws() else self.owners()
+        credentials = {"ca": first_node.ca, "user": first_node.user, "shown": first_node.shown()}
+        self.load = ClusterLoad(endpoints, first_node.vars["redis_password"], slot_owners, **credentials)
         return self.load
 
     def views(self):
-        """Return {node: what it knows of the members}; every node has to answer."""
+        """Return {node: View}. Raise RedisError if a node is unreachable."""
         return {node: View.of(node) for node in self.nodes.values()}
 
     def primaries(self):
-        """Return {primary: its replicas}, those without slots left out."""
+        """Return {primary: [replica]} for the primaries that own slots."""
         views = self.views()
         found = {node: [] for node, view in views.items() if view.slots}
         by_id = {view.me: node for node, view in views.items()}
@@ -53,32 +53,32 @@ class Cluster(Deployment):
         return found
 
     def owners(self):
-        """Return {slot: id of who serves it}, as the nodes themselves say."""
+        """Return {slot: node ID}, as reported by each owner."""
         return {slot: view.me for view in self.views().values() for slot in view.slots}
 
     def flaws(self):
-        """Return what keeps the cluster from being whole, as sentences; whole is none."""
+        """Return a description of each health problem; an empty list means healthy."""
         try:
             views = self.views()
-            everyone = {view.me for view in views.values()}
-            found = [f"{node} {flaw}" for node, view in views.items() for flaw in view.flaws(everyone)]
+            all_ids = {view.me for view in views.values()}
+            found = [f"{node} {flaw}" for node, view in views.items() for flaw in view.flaws(all_ids)]
             served = collections.Counter(slot for view in views.values() for slot in view.slots)
             if len(served) != SLOTS or served.total() != SLOTS:
-                found.append(f"{len(served)} slots are served, by {served.total()} in all")
+                found.append(f"{len(served)} slots are covered, with {served.total()} assignments in total")
             found += [f"{node} has no replica" for node, replicas in self.primaries().items() if not replicas]
         except (redis.RedisError, KeyError, ValueError) as error:
             found = [str(error) or repr(error)]
         return found
 
     def settle(self):
-        """After failovers a machine may hold half of the primaries, and the next run hands a shard over."""
+        """If failovers have left one machine with half of the primaries, run redis.yml to redistribute them."""
         machines = collections.Counter(node.address for node in self.primaries())
         if 2 * max(machines.values()) >= machines.total():
             self.run()
             self.wait_whole()
 
     def settings(self):
-        """Return what decides how much is lost and how long it takes."""
+        """Return the Redis version and the settings that affect data loss and downtime."""
         names = (self.timeout, "min-replicas-to-write", "cluster-require-full-coverage", "appendonly", "save")
         node = next(iter(self.nodes.values()))
         return {"redis": self.versions(), **{name: node.direct().config_get(name)[name] for name in names}}
@@ -86,7 +86,10 @@ class Cluster(Deployment):
 
 @dataclasses.dataclass
 class View:
-    """What a node says: its id, that of its primary if it has one, its slots, and {id: flags} of all it knows."""
+    """A node's view of the cluster.
+
+    `primary` is the ID of its primary, or "". `members` is {node ID: flags} from CLUSTER NODES.
+    """
 
     me: str
     primary: str
@@ -100,29 +103,29 @@ class View:
     def of(cls, node):
         client = node.direct()
         lines = [line.split() for line in client.execute_command("CLUSTER", "NODES").splitlines()]
-        [own] = [line for line in lines if "myself" in line[2]]
+        [myself] = [line for line in lines if "myself" in line[2]]
         slots = set()
-        for first, _dash, last in (each.partition("-") for each in own[8:] if not each.startswith("[")):
+        for first, _dash, last in (each.partition("-") for each in myself[8:] if not each.startswith("[")):
             slots |= set(range(int(first), int(last or first) + 1))
         return cls(
-            me=own[0],
-            primary=own[3].strip("-"),
+            me=myself[0],
+            primary=myself[3].strip("-"),
             slots=slots,
-            has_open=any(each.startswith("[") for each in own[8:]),
+            has_open=any(each.startswith("[") for each in myself[8:]),
             knows={line[0]: line[2] for line in lines},
             is_linked=client.info("replication").get("master_link_status", "up") == "up",
             is_ok="cluster_state:ok" in str(client.execute_command("CLUSTER", "INFO")),
         )
 
-    def flaws(self, everyone):
-        """Yield what is not whole, as it sees it; `everyone` are the ids of all members."""
-        if set(self.knows) != everyone:
-            yield f"knows {len(self.knows)} members of {len(everyone)}"
+    def flaws(self, all_ids):
+        """Yield the health problems that this node sees. `all_ids` are the IDs of all expected members."""
+        if set(self.knows) != all_ids:
+            yield f"knows {len(self.knows)} members of {len(all_ids)}"
         if any("fail" in flags or "handshake" in flags for flags in self.knows.values()):
-            yield "does not reach all"
+            yield "cannot reach all members"
         if self.has_open:
-            yield "has slots that are half way"
+            yield "has slots in the migrating or importing state"
         if not self.is_linked:
             yield "has no link to its primary"
         if not self.is_ok:
-            yield "holds the cluster for failed"
+            yield "reports cluster_state:fail"

@@ -1,4 +1,4 @@
-"""The events of a Redis Cluster, as those in events.py; a gap is the longest in the slots of any one primary."""
+"""Drill events for Redis Cluster. Write downtime is measured per shard, and the longest is reported."""
 
 import concurrent.futures
 import time
@@ -16,12 +16,12 @@ from waiting import wait_for
 
 EVENTS = Events()
 event = EVENTS.event
-# keys of each slot of one primary, so that evening out by keys moves slots
+# Keys added to each slot of one primary, so that rebalancing by key count moves slots.
 BALLAST = 5
 
 
 def with_shard(cluster):
-    """Have the shard of the fourth machine."""
+    """Add the shard on the fourth machine unless it is running."""
     if not all(node.role() for node in cluster.new):
         cluster.declare(has_joined=True)
         cluster.run()
@@ -34,7 +34,7 @@ def without_shard(cluster):
 
 
 def created(cluster):
-    """Begin to make the cluster anew; returns as soon as each primary has acknowledged a write."""
+    """Remove the cluster and recreate it in the background. Return once each primary has acknowledged a write."""
     without_shard(cluster)
     cluster.verb("redis_remove", redis_remove_data=True)
     pool = concurrent.futures.ThreadPoolExecutor(1)
@@ -49,11 +49,11 @@ def created(cluster):
             assert not cluster.creating.done(), f"no writes after the run: {cluster.creating.result().output}"
             return False
 
-    cluster.wait("a first write", all_write, within=240)
+    cluster.wait("the first write", all_write, within=240)
 
 
 def tags(slots):
-    """Return {slot: a hash tag that leads to it}."""
+    """Return {slot: a hash tag that maps to it}."""
     wanted, found, number = set(slots), {}, 0
     while len(found) < len(wanted):
         slot = key_slot(str(number).encode())
@@ -63,12 +63,12 @@ def tags(slots):
     return found
 
 
-@event("cluster-create", "cluster created from nothing, from the first write on", lost=0, gap=NO_GAP, before=created)
+@event("cluster-create", "cluster creation, measured from the first write", lost=0, gap=NO_GAP, before=created)
 def create(cluster):
     cluster.creating.result()
 
 
-@event("cluster-add-shard", "a shard added", lost=0, gap=NO_GAP, before=without_shard)
+@event("cluster-add-shard", "shard added", lost=0, gap=NO_GAP, before=without_shard)
 def add_shard(cluster):
     before = cluster.owners()
     with_shard(cluster)
@@ -79,7 +79,7 @@ def moved(before, after):
     return sum(after[slot] != owner for slot, owner in before.items())
 
 
-@event("cluster-reshard", "a third of the slots resharded, by keys and back by slots", lost=0, gap=NO_GAP)
+@event("cluster-reshard", "a third of the slots moved: rebalance by keys, then by slots", lost=0, gap=NO_GAP)
 def reshard(cluster):
     primary = next(iter(cluster.primaries()))
     keys = [f"ballast:{{{tag}}}:{n}" for tag in tags(View.of(primary).slots).values() for n in range(BALLAST)]
@@ -100,11 +100,11 @@ def reshard(cluster):
     return f"{count} slots moved"
 
 
-@event("cluster-remove-shard", "a shard removed", lost=0, gap=NO_GAP, before=with_shard)
+@event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=with_shard)
 def remove_shard(cluster):
     cluster.declare(has_joined=True)
     cluster.run({"redis_remove": ",".join(node.name for node in cluster.new)}, "redis_remove")
-    assert not any(node.role() for node in cluster.new), "a server that was removed runs"
+    assert not any(node.role() for node in cluster.new), "a removed server is still running"
     cluster.declare(has_joined=False)
     # Remove the hosts from the firewall rules and backup jobs of the others.
     cluster.run()
@@ -118,15 +118,15 @@ event("cluster-rolling-restart", "rolling restart of all nodes", lost=0, gap=NO_
 def fail_over(cluster):
     for [replica, *_others] in cluster.primaries().values():
         cluster.verb("redis_failover", redis_failover_to=replica.name)
-        assert replica.role() == "master", f"{replica} was chosen and is not the primary"
+        assert replica.role() == "master", f"{replica} was not promoted"
 
 
-@event("cluster-primary-killed", "primary killed (SIGKILL), started again by systemd", lost=None, gap=failover)
+@event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover)
 def primary_killed(cluster):
     old = next(iter(cluster.primaries()))
     faults.kill(old)
     cluster.wait_whole()
-    return "no failover" if old.role() == "master" else "with a failover"
+    return "no failover" if old.role() == "master" else "failover occurred"
 
 
 def wait_taken_over(cluster, lost):
@@ -135,7 +135,7 @@ def wait_taken_over(cluster, lost):
     wait_for(lambda: sum(len(View.of(node).slots) for node in others) == SLOTS, 60)
 
 
-@event("cluster-machine-killed", "a primary's machine killed, back when others serve all", lost=None, gap=failover)
+@event("cluster-machine-killed", "primary's host powered off until failover", lost=None, gap=failover)
 def machine_killed(cluster):
     old = next(iter(cluster.primaries()))
     faults.power_off(old)
@@ -144,7 +144,7 @@ def machine_killed(cluster):
     faults.power_on(old)
 
 
-@event("cluster-pause", "a primary's machine paused for 30 s, and back", lost=None, gap=failover)
+@event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover)
 def pause(cluster):
     old = next(iter(cluster.primaries()))
     faults.freeze(old)
@@ -154,41 +154,41 @@ def pause(cluster):
     faults.thaw(old)
 
 
-@event("cluster-partition", "a primary's machine cut off from all for 40 s, and healed", lost=None, gap=failover)
+@event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover)
 def partition(cluster):
     old = next(iter(cluster.primaries()))
     timeout = int(cluster.settings()[cluster.timeout]) / 1000
-    with Stale(old) as stale:
+    with Stale(old) as isolated:
         time.sleep(3)
-        cut = time.monotonic()
+        partitioned_at = time.monotonic()
         faults.cut_off(old)
         wait_taken_over(cluster, old)
-        time.sleep(max(0.0, cut + 40 - time.monotonic()))
+        time.sleep(max(0.0, partitioned_at + 40 - time.monotonic()))
         faults.heal(old)
         cluster.wait_whole()
         time.sleep(1)
-    writes = stale.writes()
-    assert any(write.at < cut for write in writes), "the client on the machine that was cut off never wrote"
-    lost = cluster.load.missing(stale.found["run"], writes)
-    told = f"a client on the machine that was cut off lost {len(lost)} of {len(writes)} acknowledged writes"
+    writes = isolated.writes()
+    assert any(write.at < partitioned_at for write in writes), "the isolated client made no writes before the partition"
+    lost = cluster.load.missing(isolated.found["run"], writes)
+    details = f"a client on the isolated host lost {len(lost)} of {len(writes)} acknowledged writes"
     if lost:
-        told += f", acknowledged {lost[0].at - cut:.1f} to {lost[-1].at - cut:.1f} s after the cut"
-    refused = stale.found["errors"].get("CLUSTERDOWN")
-    assert refused, f"it was never refused: {stale.found['errors']}"
-    told += f"; it was refused (CLUSTERDOWN) from {stale.found['began'] + refused['first'] - cut:.1f} s on"
-    # a node is pinged after half of the timeout at the latest, and then has all of it to answer
-    assert all(cut - 1 < write.at < cut + 1.5 * timeout + 1 for write in lost), f"beyond the node timeout: {told}"
-    ours = [write for write in cluster.load.verify() if write.at > cut + 1]
-    assert not ours, f"{len(ours)} writes that the side of the majority acknowledged are lost; {told}"
-    return told
+        details += f", acknowledged {lost[0].at - partitioned_at:.1f} to {lost[-1].at - partitioned_at:.1f} s into the partition"
+    refused = isolated.found["errors"].get("CLUSTERDOWN")
+    assert refused, f"the isolated client never received CLUSTERDOWN: {isolated.found['errors']}"
+    details += f"; writes were rejected (CLUSTERDOWN) after {isolated.found['began'] + refused['first'] - partitioned_at:.1f} s"
+    # A node is pinged within half of the node timeout, and then has the full timeout to reply.
+    assert all(partitioned_at - 1 < write.at < partitioned_at + 1.5 * timeout + 1 for write in lost), f"loss exceeds the node timeout: {details}"
+    majority_lost = [write for write in cluster.load.verify() if write.at > partitioned_at + 1]
+    assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
+    return details
 
 
 def slots_of(nodes):
-    """Return how many slots nodes serve; one that does not answer serves none."""
+    """Return the number of slots that the reachable `nodes` own."""
     return sum(len(View.of(node).slots) for node in nodes if node.role())
 
 
-@event("cluster-join-killed", "run killed three times while a shard joins", lost=0, gap=None, before=without_shard)
+@event("cluster-join-killed", "playbook killed 3 times while adding a shard", lost=0, gap=None, before=without_shard)
 def join_killed(cluster):
     some = next(iter(cluster.nodes.values()))
     members = len(cluster.nodes)
@@ -197,11 +197,11 @@ def join_killed(cluster):
     cluster.kill_run(lambda: len(View.of(some).knows) > members)
     cluster.kill_run(lambda: any(node.role() == "slave" for node in cluster.new))
     cluster.run()
-    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish it"
-    return "killed when its servers ran, when one was known, and when one was a replica"
+    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish adding the shard"
+    return "killed after the new servers started, after one joined, and after one became a replica"
 
 
-@event("cluster-removal-killed", "run killed three times while a shard leaves", lost=0, gap=None, before=with_shard)
+@event("cluster-removal-killed", "playbook killed 3 times while removing a shard", lost=0, gap=None, before=with_shard)
 def removal_killed(cluster):
     removal = {"redis_remove": ",".join(node.name for node in cluster.new)}
     half = slots_of(cluster.new) / 2
@@ -209,20 +209,20 @@ def removal_killed(cluster):
     cluster.kill_run(lambda: not slots_of(cluster.new), removal, "redis_remove")
     cluster.kill_run(lambda: not all(node.role() for node in cluster.new), removal, "redis_remove")
     remove_shard(cluster)
-    return "killed when half of its slots had left, when all had, and when one of its servers had stopped"
+    return "killed after half of the shard's slots had moved, after all had moved, and after one server stopped"
 
 
-@event("cluster-move-killed", "run killed three times while slots move", lost=0, gap=None, before=without_shard)
+@event("cluster-move-killed", "playbook killed 3 times during slot migration", lost=0, gap=None, before=without_shard)
 def move_killed(cluster):
     cluster.declare(has_joined=True)
     for share in (0, SLOTS / 12, SLOTS / 6):
         cluster.kill_run(lambda least=share: slots_of(cluster.new) > least)
     cluster.run()
-    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish it"
-    return "killed when the first slots had moved, a third of them, and two thirds"
+    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish the migration"
+    return "killed after the first slots, a third of the slots, and two thirds of the slots had moved"
 
 
-@event("cluster-failover-killed", "run killed in the failover of each of three shards", lost=0, gap=None)
+@event("cluster-failover-killed", "playbook killed during the failover of each of 3 shards", lost=0, gap=None)
 def failover_killed(cluster):
     def begun(_old, new):
         def calls():
@@ -231,11 +231,11 @@ def failover_killed(cluster):
         before = calls()
         return lambda: calls() > before
 
-    moments = (begun, lambda _old, new: lambda: new.role() == "master", lambda old, _new: lambda: old.role() == "slave")
-    for moment, (old, [new, *_others]) in zip(moments, cluster.primaries().items(), strict=False):
-        cluster.kill_verb(moment(old, new), "redis_failover", redis_failover_to=new.name)
+    kill_points = (begun, lambda _old, new: lambda: new.role() == "master", lambda old, _new: lambda: old.role() == "slave")
+    for kill_point, (old, [new, *_others]) in zip(kill_points, cluster.primaries().items(), strict=False):
+        cluster.kill_verb(kill_point(old, new), "redis_failover", redis_failover_to=new.name)
         cluster.load.wait_steady()
         cluster.wait_whole()
         cluster.verb("redis_failover", redis_failover_to=new.name)
-        assert new.role() == "master", f"the next run did not make {new} primary"
-    return "killed when the replica had begun, when it was primary, and when the old primary was its replica"
+        assert new.role() == "master", f"the next run did not promote {new}"
+    return "killed after CLUSTER FAILOVER, after the promotion, and after the old primary became a replica"

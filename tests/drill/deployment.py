@@ -1,4 +1,4 @@
-"""The deployments that the drill breaks: what all have in common, and those that Sentinels watch."""
+"""The deployments under test: a base class, and the Sentinel deployment."""
 
 import contextlib
 import time
@@ -10,9 +10,9 @@ from load import Load
 
 
 class Deployment:
-    """The instances of a deployment, and the playbooks that act on them; `options` are those of each run.
+    """The instances of a deployment, and the playbooks that manage them. `options` are passed to every run.
 
-    A kind of them has a `name`, and the setting `timeout` in milliseconds after which a primary counts as gone.
+    Subclasses set `name`, and `timeout`, the name of the setting that holds the failure detection time in milliseconds.
     """
 
     name = timeout = ""
@@ -26,7 +26,7 @@ class Deployment:
         self.load = None
 
     def identities(self):
-        """Return what changes with every start of a server, of those that answer."""
+        """Return {name: run_id} for the reachable servers. The run_id changes on every restart."""
         found = {}
         for name, node in self.nodes.items():
             with contextlib.suppress(redis.RedisError):
@@ -49,37 +49,37 @@ class Deployment:
         self.kill_run(reached, {name: self.name, **more}, name)
 
     def kill_run(self, reached, more=None, name=None):
-        """Start a playbook, and kill it and what it runs on the hosts as soon as `reached()`."""
+        """Start a playbook, and kill it and its remote modules as soon as `reached()` is true."""
         process = self.playbook.start(more, self.options, name)
         while not reached():
             if process.poll() is not None:
-                raise AssertionError(f"the playbook ended before it could be killed:\n{process.communicate()[0]}")
+                raise AssertionError(f"the playbook exited before it could be killed:\n{process.communicate()[0]}")
             time.sleep(0.01)
         faults.kill_run(process)
-        # one instance of each machine
+        # One instance per machine.
         faults.kill_modules({node.address: node for node in self.nodes.values()}.values())
         process.communicate()
 
     def provision(self):
-        """Make it on fresh hosts."""
+        """Provision the deployment on new hosts."""
         self.run()
 
     def settle(self):
-        """Let a run put right what an event leaves to the next one."""
+        """Apply any changes that are expected after an event, before idempotence is checked."""
 
-    def wait(self, what, reached, within=60):
-        """Wait until `reached()` is true, and return what it returned."""
-        until = time.monotonic() + within
+    def wait(self, description, reached, within=60):
+        """Poll `reached()` for up to `within` seconds, and return its first true result."""
+        deadline = time.monotonic() + within
         while not (found := reached()):
-            assert time.monotonic() < until, f"not within {within} s: {what}"
+            assert time.monotonic() < deadline, f"timed out after {within} s waiting for {description}"
             time.sleep(0.1)
         return found
 
     def wait_whole(self, within=120):
         try:
-            self.wait("whole", lambda: not self.flaws(), within)
+            self.wait("a healthy deployment", lambda: not self.flaws(), within)
         except AssertionError:
-            raise AssertionError(f"not whole after {within} s: {'; '.join(self.flaws())}") from None
+            raise AssertionError(f"still degraded after {within} s: {'; '.join(self.flaws())}") from None
 
     def end_faults(self):
         for node in self.nodes.values():
@@ -97,9 +97,9 @@ class Watched(Deployment):
 
     def new_load(self):
         sentinels = [(node.address, node.sentinel_port) for node in self.nodes.values()]
-        some = next(iter(self.nodes.values()))
-        passwords = {key: some.vars[f"redis_{key}"] for key in ("password", "sentinel_password")}
-        self.load = Load(sentinels, self.name, ca=some.ca, user=some.user, **passwords)
+        first_node = next(iter(self.nodes.values()))
+        passwords = {key: first_node.vars[f"redis_{key}"] for key in ("password", "sentinel_password")}
+        self.load = Load(sentinels, self.name, ca=first_node.ca, user=first_node.user, **passwords)
         return self.load
 
     def primaries(self):
@@ -115,7 +115,7 @@ class Watched(Deployment):
         return [node for node in self.nodes.values() if node is not primary]
 
     def flaws(self):
-        """Return what keeps the deployment from being whole, as sentences; whole is none."""
+        """Return a description of each health problem; an empty list means healthy."""
         try:
             primary = self.primary()
             others = len(self.nodes) - 1
@@ -126,7 +126,7 @@ class Watched(Deployment):
             for node in self.replicas():
                 link = node.direct().info("replication")["master_link_status"]
                 if link != "up":
-                    found.append(f"the link of {node} is {link}")
+                    found.append(f"the replication link of {node} is {link}")
             for node in self.nodes.values():
                 found += [f"the Sentinel on {node} {flaw}" for flaw in self._flaws_seen(node, primary, others)]
         except (AssertionError, redis.RedisError, KeyError) as error:
@@ -137,32 +137,32 @@ class Watched(Deployment):
         sentinel = node.sentinel()
         seen = sentinel.sentinel_master(self.name)
         if (seen["ip"], seen["port"]) != (primary.vars["redis_address"], primary.port):
-            yield f"takes {seen['ip']}:{seen['port']} for the primary"
+            yield f"reports {seen['ip']}:{seen['port']} as the primary"
         if seen["flags"] != "master":
-            yield f"calls the primary {seen['flags']}"
+            yield f"flags the primary as {seen['flags']}"
         for what in ("slaves", "other-sentinels"):
             if seen[f"num-{what}"] != others:
                 yield f"knows {seen[f'num-{what}']} {what}"
         for each in sentinel.sentinel_slaves(self.name):
             if each["flags"] != "slave":
-                yield f"calls the replica {each['name']} {each['flags']}"
-            # It asks every ten seconds. One that is cut off with an old answer may demote the new primary afterwards.
+                yield f"flags the replica {each['name']} as {each['flags']}"
+            # Sentinel polls every ten seconds. If it is isolated with an outdated role, it may demote the new primary.
             if each["role-reported"] != "slave":
-                yield f"has not asked the replica {each['name']} since it is one"
+                yield f"has not yet seen {each['name']} report the replica role"
 
     def other_primary(self, old):
-        """Return the primary beside the old one, as soon as there is one."""
+        """Wait until a node other than `old` is a primary, and return it."""
 
         def promoted():
             return next((node for node in self.nodes.values() if node is not old and node.role() == "master"), None)
 
-        return self.wait("another primary", promoted)
+        return self.wait("a new primary", promoted)
 
     def settings(self):
-        """Return what decides how much is lost and how long it takes, as the primary and its Sentinel have it."""
+        """Return the Redis version and the server and Sentinel settings that affect data loss and downtime."""
         node = self.primary()
         names = ("min-replicas-to-write", "min-replicas-max-lag", "appendonly", "save")
-        of_server = {name: node.direct().config_get(name)[name] for name in names}
+        server_settings = {name: node.direct().config_get(name)[name] for name in names}
         seen = node.sentinel().sentinel_master(self.name)
-        of_sentinel = {name: seen[name] for name in ("down-after-milliseconds", "failover-timeout", "quorum")}
-        return {"redis": self.versions(), **of_sentinel, **of_server}
+        sentinel_settings = {name: seen[name] for name in ("down-after-milliseconds", "failover-timeout", "quorum")}
+        return {"redis": self.versions(), **sentinel_settings, **server_settings}

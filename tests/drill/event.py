@@ -1,21 +1,25 @@
-"""What an event of a drill declares, and the limits that several of them have."""
+"""The definition of a drill event, and common downtime limits."""
 
 import dataclasses
 from collections.abc import Callable
 
-# A client that writes all the time does not notice less than this.
+# Write downtime limits in seconds. A gap below NO_GAP counts as no downtime.
 NO_GAP = 1.0
 SWITCHOVER = 2.0
 
 
 def failover(timeout):
-    """The others wait for the timeout, agree and choose, and the clients find out."""
+    """Return the downtime limit for a failover: failure detection, plus 4 s for the election and client discovery."""
     return timeout + 4
 
 
 @dataclasses.dataclass(frozen=True)
 class Event:
-    """`lost` and `gap` are the limits; `None` is no limit: the figure is reported. `before` comes before the load."""
+    """A fault or operation that is run under load.
+
+    `lost` limits the number of lost writes. `gap` limits write downtime, in seconds or as a function of the failure
+    detection time. With None, the value is only reported. `before` runs before the load starts.
+    """
 
     title: str
     lost: int | None
@@ -28,11 +32,11 @@ class Event:
 
 
 class Events(dict):
-    """The events of one kind of deployment, by name, in the order in which they happen."""
+    """{name: Event} for one kind of deployment, in execution order."""
 
     def event(self, name, title, lost, gap, before=None):
-        def keep(function):
+        def register(function):
             self[name] = Event(title, lost, gap, function, before)
             return function
 
-        return keep
+        return register

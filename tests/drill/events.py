@@ -1,9 +1,7 @@
-"""The events of a deployment under Sentinel.
+"""Drill events for a Sentinel deployment.
 
-Each happens under load, ends its own faults, and returns what else there is to say.
-
-An event asserts what its figures cannot show; how much may be lost, and for how long nothing may be written, is in its
-declaration.
+Each event runs under load, reverts its own faults, and may return a note for the report. The decorator sets the limits
+for lost writes and downtime; the function asserts everything else.
 """
 
 import time
@@ -22,7 +20,7 @@ event = EVENTS.event
 def live_change(cache):
     before = cache.identities()
     wanted = {"maxmemory": "209715200", "slowlog-log-slower-than": "20000", "hz": "20"}
-    assert cache.run({"redis_host_config": wanted}).changed, "nothing was changed"
+    assert cache.run({"redis_host_config": wanted}).changed, "the playbook reported no changes"
     for node in cache.nodes.values():
         assert node.direct().config_get(*wanted) == wanted, f"{node} does not have the new values"
     cache.run()
@@ -37,7 +35,7 @@ def switchover(cache):
     assert second is not first, f"{first} is still the primary"
     cache.wait_whole()
     cache.verb("redis_failover", redis_failover_to=first.name)
-    assert cache.primary() is first, f"{first} was chosen and is not the primary"
+    assert cache.primary() is first, f"{first} was not promoted"
 
 
 @event("rolling-restart", "rolling restart of all nodes", lost=0, gap=SWITCHOVER)
@@ -48,7 +46,7 @@ def rolling_restart(cache):
     assert not left, f"not restarted: {', '.join(sorted(left))}"
 
 
-@event("replica-added", "a replica added and removed again", lost=0, gap=NO_GAP)
+@event("replica-added", "replica added and removed", lost=0, gap=NO_GAP)
 def add_and_remove_replica(cache):
     options = [*cache.options, "--inventory", str(Path(cache.playbook.inventory).with_name("joined.yml"))]
     cache.playbook.run(options=options)
@@ -57,15 +55,15 @@ def add_and_remove_replica(cache):
     cache.run()
 
 
-@event("primary-killed", "primary killed (SIGKILL), started again by systemd", lost=None, gap=failover)
+@event("primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover)
 def primary_killed(cache):
     old = cache.primary()
     faults.kill(old)
     cache.wait_whole()
-    return "no failover" if cache.primary() is old else "with a failover"
+    return "no failover" if cache.primary() is old else "failover occurred"
 
 
-@event("primary-gone", "primary killed (SIGKILL), down until there is another", lost=None, gap=failover)
+@event("primary-gone", "primary killed (SIGKILL), kept down until failover", lost=None, gap=failover)
 def primary_gone(cache):
     old = cache.primary()
     faults.kill(old, stays_down=True)
@@ -79,10 +77,10 @@ def reboot(cache):
     old = cache.primary()
     faults.reboot(old)
     cache.wait_whole()
-    return "no failover" if cache.primary() is old else "with a failover"
+    return "no failover" if cache.primary() is old else "failover occurred"
 
 
-@event("pause", "primary's host paused for 30 s, and back", lost=None, gap=failover)
+@event("pause", "primary's host frozen for 30 s", lost=None, gap=failover)
 def pause(cache):
     old = cache.primary()
     faults.freeze(old)
@@ -92,36 +90,36 @@ def pause(cache):
     faults.thaw(old)
 
 
-@event("partition", "primary's host cut off from everyone for 40 s, and healed", lost=None, gap=failover)
+@event("partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover)
 def partition(cache):
     old = cache.primary()
     max_lag = int(old.direct().config_get("min-replicas-max-lag")["min-replicas-max-lag"])
-    with Stale(old) as stale:
+    with Stale(old) as isolated:
         time.sleep(3)
-        cut = time.monotonic()
+        partitioned_at = time.monotonic()
         faults.cut_off(old)
         cache.other_primary(old)
-        time.sleep(max(0.0, cut + 40 - time.monotonic()))
+        time.sleep(max(0.0, partitioned_at + 40 - time.monotonic()))
         faults.heal(old)
         cache.wait_whole()
         time.sleep(1)
-    writes = stale.writes()
-    assert any(write.at < cut for write in writes), "the client on the host that was cut off never wrote"
-    lost = missing(cache.load.client(patience=5), stale.found["run"], writes)
-    told = f"a client on the host that was cut off lost {len(lost)} of {len(writes)} acknowledged writes"
+    writes = isolated.writes()
+    assert any(write.at < partitioned_at for write in writes), "the isolated client made no writes before the partition"
+    lost = missing(cache.load.client(patience=5), isolated.found["run"], writes)
+    details = f"a client on the isolated host lost {len(lost)} of {len(writes)} acknowledged writes"
     if lost:
-        told += f", acknowledged {lost[0].at - cut:.1f} to {lost[-1].at - cut:.1f} s after the cut"
-    refused = stale.found["errors"].get("NOREPLICAS")
+        details += f", acknowledged {lost[0].at - partitioned_at:.1f} to {lost[-1].at - partitioned_at:.1f} s into the partition"
+    refused = isolated.found["errors"].get("NOREPLICAS")
     if refused:
-        told += f"; it was refused (NOREPLICAS) from {stale.found['began'] + refused['first'] - cut:.1f} s on"
-    # Redis counts lag in whole seconds and looks once a second, so refusal may come two seconds late.
-    assert all(cut - 1 < write.at < cut + max_lag + 2 for write in lost), f"beyond min-replicas-max-lag: {told}"
-    ours = [write for write in cache.load.verify() if write.at > cut + 1]
-    assert not ours, f"{len(ours)} writes that the side of the majority acknowledged are lost; {told}"
-    return told
+        details += f"; writes were rejected (NOREPLICAS) after {isolated.found['began'] + refused['first'] - partitioned_at:.1f} s"
+    # Redis measures lag in whole seconds and checks it once per second, so it may reject writes two seconds late.
+    assert all(partitioned_at - 1 < write.at < partitioned_at + max_lag + 2 for write in lost), f"loss exceeds min-replicas-max-lag: {details}"
+    majority_lost = [write for write in cache.load.verify() if write.at > partitioned_at + 1]
+    assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
+    return details
 
 
-@event("sentinel-killed", "one Sentinel killed for 10 s, on the primary's host", lost=0, gap=NO_GAP)
+@event("sentinel-killed", "Sentinel on the primary's host down for 10 s", lost=0, gap=NO_GAP)
 def sentinel_killed(cache):
     node = cache.primary()
     faults.kill(node, faults.SENTINEL, stays_down=True)
@@ -129,7 +127,7 @@ def sentinel_killed(cache):
     faults.revive(node, faults.SENTINEL)
 
 
-@event("replica-killed", "one replica killed for 10 s", lost=0, gap=NO_GAP)
+@event("replica-killed", "one replica down for 10 s", lost=0, gap=NO_GAP)
 def replica_killed(cache):
     node = cache.replicas()[0]
     faults.kill(node, stays_down=True)
@@ -137,7 +135,7 @@ def replica_killed(cache):
     faults.revive(node)
 
 
-@event("replica-host-killed", "a whole replica host killed for 10 s", lost=0, gap=NO_GAP)
+@event("replica-host-killed", "one replica's host powered off for 10 s", lost=0, gap=NO_GAP)
 def replica_host_killed(cache):
     node = cache.replicas()[0]
     faults.power_off(node)
@@ -146,7 +144,7 @@ def replica_host_killed(cache):
 
 
 def writes_are_held(cache):
-    """Return a question: has someone begun to hold the writes of the primary since?"""
+    """Return a predicate that is true once the primary has received another CLIENT PAUSE."""
     client = cache.primary().direct()
 
     def pauses():
@@ -157,29 +155,29 @@ def writes_are_held(cache):
 
 
 def recover(cache):
-    """Wait until the deployment is whole by itself. A playbook that was killed may leave writes held for a minute."""
+    """Wait for the deployment to recover unaided. A killed playbook may leave writes paused for a minute."""
     cache.load.wait_steady(within=120)
     cache.wait_whole()
 
 
-@event("switchover-killed", "playbook killed in the middle of a switchover", lost=0, gap=None)
+@event("switchover-killed", "playbook killed during a switchover", lost=0, gap=None)
 def switchover_killed(cache):
-    told = []
-    for moment in ("writes were held", "a replica had become primary"):
+    notes = []
+    for kill_point in ("writes were paused", "a replica was promoted"):
         old, replicas = cache.primary(), cache.replicas()
-        held = writes_are_held(cache)
+        is_paused = writes_are_held(cache)
         promoted = [node.role for node in replicas]
-        reached = held if not told else lambda roles=promoted: any(role() == "master" for role in roles)
+        reached = is_paused if not notes else lambda roles=promoted: any(role() == "master" for role in roles)
         cache.kill_verb(reached, "redis_failover")
         recover(cache)
-        told.append(f"killed when {moment}: {'the old' if cache.primary() is old else 'a new'} primary")
+        notes.append(f"killed after {kill_point}: primary {'unchanged' if cache.primary() is old else 'changed'}")
     old = cache.primary()
     cache.verb("redis_failover")
-    assert cache.primary() is not old, "the next run did not finish it"
-    return "; ".join(told)
+    assert cache.primary() is not old, "the next run did not complete a switchover"
+    return "; ".join(notes)
 
 
-@event("restart-killed", "playbook killed in the middle of a rolling restart", lost=0, gap=None)
+@event("restart-killed", "playbook killed during a rolling restart", lost=0, gap=None)
 def restart_killed(cache):
     before = cache.identities()
     cache.kill_verb(lambda: cache.restarted_since(before), "redis_restart")
@@ -187,5 +185,5 @@ def restart_killed(cache):
     cache.kill_verb(writes_are_held(cache), "redis_restart")
     recover(cache)
     cache.verb("redis_restart")
-    assert cache.restarted_since(before) == set(cache.nodes), "the next run did not finish it"
-    return "killed after the first node had restarted, and again when writes were held"
+    assert cache.restarted_since(before) == set(cache.nodes), "the next run did not restart all nodes"
+    return "killed after the first node restarted, and again while writes were paused"

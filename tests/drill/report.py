@@ -1,4 +1,4 @@
-"""The figures of a drill as lines on the terminal, and as the table of docs/reliability.md."""
+"""Format drill results for the terminal and for docs/reliability.md."""
 
 import dataclasses
 import datetime
@@ -11,18 +11,18 @@ from event import NO_GAP, Event
 
 PAGE = instances.ROOT / "docs" / "reliability.md"
 BEGIN, END = "<!-- written by `make drill`: {} -->\n", "<!-- end of what `make drill` writes -->"
-# columns of words; the others have figures
-TEXT = ("event", "transition", "limits", "verdict")
-# seconds; less of a gap is not worth a word
+# Left-aligned columns. The others are numeric.
+TEXT = ("Event", "Change", "Limits", "Result")
+# Stalls of the test machine that are shorter than this are not reported.
 STOOD_STILL = 0.05
 
 
 @dataclasses.dataclass
 class Figures:
-    """What came of one event. `problems` are sentences, those of limits not included.
+    """The measurements of one event.
 
-    `gap` is the longest time without a write, without that in which this machine stood still; `timeout` is when a
-    primary counts as gone.
+    `gap` is the longest write downtime in seconds, excluding stalls of the test machine. `timeout` is the failure
+    detection time in seconds. `problems` are failures other than exceeded limits.
     """
 
     event: Event
@@ -31,29 +31,29 @@ class Figures:
     timeout: float
     told: str = ""
     problems: list = dataclasses.field(default_factory=list)
-    head = ("event", "acknowledged writes lost", "longest without a write", "without a read", "limits", "verdict")
+    head = ("Event", "Acknowledged writes lost", "Longest write gap", "Longest read gap", "Limits", "Result")
 
     def missed(self):
-        """Return every reason why the event did not go as it should; none is good."""
-        found, limit = list(self.problems), self.event.longest(self.timeout)
+        """Return the reasons why the event failed; an empty list means that it passed."""
+        reasons, limit = list(self.problems), self.event.longest(self.timeout)
         lost = self.result.missing or []
         if self.event.lost is not None and len(lost) > self.event.lost:
-            found.append(f"{len(lost)} acknowledged writes are lost")
+            reasons.append(f"{len(lost)} acknowledged writes were lost")
         if limit is not None and self.gap > limit:
-            found.append(f"{self.gap:.1f} s without a write")
-        # What was acknowledged after the gap was acknowledged by who is primary since, and must stay.
-        back = self.result.began + self.result.gap_began + self.result.longest_write_gap
-        late = [write for write in lost if write.at >= back]
+            reasons.append(f"writes were unavailable for {self.gap:.1f} s")
+        # Writes after the gap were acknowledged by the new primary and must not be lost.
+        recovered_at = self.result.began + self.result.gap_began + self.result.longest_write_gap
+        late = [write for write in lost if write.at >= recovered_at]
         if self.gap > NO_GAP and late:
-            found.append(f"{len(late)} lost writes were acknowledged after the fault")
-        return found
+            reasons.append(f"{len(late)} lost writes were acknowledged after the fault")
+        return reasons
 
     def limits(self):
         limit = self.event.longest(self.timeout)
-        lost = "count reported" if self.event.lost is None else f"{self.event.lost} lost"
+        lost = "loss not limited" if self.event.lost is None else f"{self.event.lost} lost"
         if limit is None:
-            return f"{lost}, finished by the next run"
-        return f"{lost}, no gap (1 s)" if limit == NO_GAP else f"{lost}, {limit:g} s"
+            return f"{lost}, next run completes"
+        return f"{lost}, gap up to {limit:g} s"
 
     def row(self):
         result = self.result
@@ -64,17 +64,17 @@ class Figures:
             f"{self.gap:.2f} s",
             f"{result.longest_read_gap:.2f} s",
             self.limits(),
-            "**missed**" if self.missed() else "met",
+            "**failed**" if self.missed() else "passed",
         ]
 
     def note(self):
-        """Return what the row does not say, as one line; empty when it says all."""
+        """Return one line of details that the table row omits, or an empty string."""
         parts = [self.told] if self.told else []
         seen = self.result.longest_write_gap
         if seen > self.gap + STOOD_STILL:
-            parts.append(f"{seen:.2f} s without a write, with the time in which this machine itself stood still")
+            parts.append(f"the write gap was {seen:.2f} s including stalls of the test machine")
         if self.result.missing:
-            # counted from when writes stopped, which is as near to the fault as clients can see
+            # Measure from the last successful write, which is the clients' best estimate of when the fault began.
             stopped = self.result.began + self.result.gap_began
             ages = [stopped - write.at for write in self.result.missing]
             parts.append(
@@ -82,14 +82,14 @@ class Figures:
             )
         if self.result.reads_wrong:
             parts.append(f"{self.result.reads_wrong} of {self.result.reads} reads did not see an acknowledged write")
-        parts += [f"missed: {first_line(reason)}" for reason in self.missed()]
+        parts += [f"failed: {first_line(reason)}" for reason in self.missed()]
         return "; ".join(parts)
 
 
 class Transition(Figures):
-    """What came of a change that no client may notice; `told` is the number of runs that it took."""
+    """The measurements of a change during which no request may fail. `details` is the number of playbook runs."""
 
-    head = ("transition", "runs", "failed requests", "longest without a write", "verdict")
+    head = ("Change", "Playbook runs", "Failed requests", "Longest write gap", "Result")
 
     def failed(self):
         return sum(each["count"] for each in self.result.errors.values())
@@ -108,12 +108,12 @@ class Transition(Figures):
 
 
 def first_line(text):
-    """Return what of an error goes on the page; the terminal has all of it."""
+    """Return the first non-empty line of an error, shortened for the page."""
     return next((line.strip() for line in text.splitlines() if line.strip()), "")[:200]
 
 
 def markdown(everyone, settings):
-    """Return a part of docs/reliability.md that this command owns."""
+    """Return one generated section of docs/reliability.md."""
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) / 1024**2
     head = everyone[0].head
@@ -126,16 +126,16 @@ def markdown(everyone, settings):
     lines += [
         "",
         *([*notes, ""] if notes else []),
-        f"{date}, {os.cpu_count()} cores, {memory:.0f} GB, controller, clients and hosts on this one machine; "
-        f"redis {redis_version}, redis-py {importlib.metadata.version('redis')}, "
+        f"Measured on {date}, with the controller, clients and hosts on one machine ({os.cpu_count()} cores, "
+        f"{memory:.0f} GB); Redis {redis_version}, redis-py {importlib.metadata.version('redis')}, "
         f"ansible-core {importlib.metadata.version('ansible-core')}.",
-        f"In effect: {in_effect}.",
+        f"Settings: {in_effect}.",
     ]
     return "\n".join(lines) + "\n"
 
 
 def write_page(name, everyone, settings):
-    """Write the table of a kind of deployment."""
+    """Replace the table of the drill `name` in docs/reliability.md."""
     before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN.format(name))
     PAGE.write_text(before + begin + markdown(everyone, settings) + END + rest.partition(END)[2], encoding="utf-8")
 

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""Break deployments in every way there is, under load, and count what is lost: `make drill`.
+"""Inject faults and run operations under load, and measure lost writes and downtime: `make drill`.
 
-    tests/drill/run.py                          all events, most of an hour; writes docs/reliability.md
-    tests/drill/run.py cluster                  those of one deployment (see --list); writes its table
-    tests/drill/run.py switchover partition     some; only prints
-    tests/drill/run.py --keep                   leaves the hosts, broken or whole
-    tests/drill/run.py --list                   the events
+    tests/drill/run.py                          all events (almost an hour); updates docs/reliability.md
+    tests/drill/run.py cluster                  all events of one drill; updates its table
+    tests/drill/run.py switchover partition     selected events; only prints the results
+    tests/drill/run.py --keep                   keep the hosts after the run
+    tests/drill/run.py --list                   list the drills and their events
 
-Starts the hosts of molecule/redis_sentinel, redis_cluster and app anew and provisions them. Each event is followed
-by a run of redis.yml and one with --check, and both must find nothing to do. Exits 1 when an event misses a limit.
+Recreates and provisions the hosts of the Molecule scenarios redis_sentinel, redis_cluster and app. After each event,
+redis.yml runs with and without --check, and must report no changes. Exits with status 1 if an event fails.
 """
 
 import argparse
@@ -42,7 +42,7 @@ ERRORS = (AssertionError, redis.RedisError, RedisClusterException, OSError, subp
 
 @dataclasses.dataclass
 class Drill:
-    """A kind of deployment, the scenario that has one, and what happens to it."""
+    """A deployment class, the Molecule scenario that provides its hosts, and the events to run on it."""
 
     kind: type
     scenario: str
@@ -68,7 +68,7 @@ def hosts(verb, inventory):
 
 
 def happen(deployment, event, problems):
-    """Let an event happen, and see that it left a whole deployment that a run finds nothing to do in."""
+    """Run an event, then check recovery and idempotence. Append failures to `problems` and return the event's note."""
     told = ""
     try:
         deployment.load.wait_steady(3)
@@ -79,7 +79,7 @@ def happen(deployment, event, problems):
     try:
         began = time.monotonic()
         deployment.wait_whole()
-        print(f"    whole after another {time.monotonic() - began:.1f} s", flush=True)
+        print(f"    healthy after another {time.monotonic() - began:.1f} s", flush=True)
         deployment.load.wait_steady()
         deployment.settle()
         primaries = deployment.primaries()
@@ -87,10 +87,10 @@ def happen(deployment, event, problems):
         if again.changed:
             problems.append(f"the next run of redis.yml changed {again.changed}:\n{again.output}")
         if deployment.primaries() != primaries:
-            problems.append(f"the next run of redis.yml changed who is primary: {primaries} before")
+            problems.append(f"the next run of redis.yml changed the primaries; they were {primaries}")
         checked = deployment.check()
         if checked.changed:
-            problems.append(f"a --check afterwards would change {checked.changed}:\n{checked.output}")
+            problems.append(f"check mode reported {checked.changed} changes after the event:\n{checked.output}")
         deployment.load.wait_steady()
     except ERRORS as error:
         problems.append(str(error) or repr(error))
@@ -98,69 +98,69 @@ def happen(deployment, event, problems):
 
 
 def measure(deployment, event, timeout, kind):
-    """Return the figures of one event, of their kind."""
+    """Run one event under load, and return its measurements as an instance of `kind`."""
     problems = []
     if event.before:
         try:
             event.before(deployment)
         except ERRORS as error:
-            problems.append(f"before the event: {error}")
+            problems.append(f"event setup failed: {error}")
     with Heartbeat() as machine, deployment.new_load() as load:
         told = happen(deployment, event, problems)
     try:
         load.verify()
         load.forget()
     except ERRORS as error:
-        problems.append(f"nobody could be asked what is lost: {error!r}")
+        problems.append(f"could not check for lost writes: {error!r}")
     result = load.result()
     print(f"    {result.summary()}")
     return kind(event, result, machine.gap(load), timeout, told, problems)
 
 
-def drill(deployment, happening, kind=report.Figures):
-    """Return the figures of events, one after the other; a deployment that stays broken ends it."""
+def drill(deployment, selected_events, kind=report.Figures):
+    """Run events in order and return their results. Stop if the deployment does not recover."""
     deployment.wait_whole()
     timeout = int(deployment.settings()[deployment.timeout]) / 1000
-    found = []
-    for number, event in enumerate(happening, 1):
-        print(f"{time.strftime('%H:%M:%S')} {number} of {len(happening)}: {event.title}", flush=True)
+    results = []
+    for number, event in enumerate(selected_events, 1):
+        print(f"{time.strftime('%H:%M:%S')} {number} of {len(selected_events)}: {event.title}", flush=True)
         figures = measure(deployment, event, timeout, kind)
-        found.append(figures)
+        results.append(figures)
         for reason in figures.missed():
-            print(f"    MISSED: {reason}")
+            print(f"    FAILED: {reason}")
         if figures.told:
             print(f"    {figures.told}")
         if deployment.flaws():
-            print("    the deployment stays broken; the events after it say nothing")
+            print("    the deployment did not recover; skipping the remaining events")
             break
-    return found
+    return results
 
 
 def perform(name, names, inventory, keep):
-    """Make the hosts of a drill, and let events happen; writes the table when they are all. Returns their figures."""
+    """Create a drill's hosts, run the named events and return their results. Update the table if all events ran."""
     chosen = DRILLS[name]
     hosts("down", inventory)
     hosts("up", inventory)
     try:
         deployment = chosen.kind(inventory, Playbook(str(inventory.resolve())))
         deployment.provision()
-        found = drill(deployment, [chosen.events[each] for each in names], chosen.figures)
-        settings = deployment.settings() if len(found) == len(chosen.events) else None
+        results = drill(deployment, [chosen.events[each] for each in names], chosen.figures)
+        settings = deployment.settings() if len(results) == len(chosen.events) else None
     finally:
         if not keep:
             hosts("down", inventory)
-    report.print_table(found)
+    report.print_table(results)
     if settings:
-        report.write_page(name, found, settings)
-    return found
+        report.write_page(name, results, settings)
+    return results
 
 
 def choose(words):
-    """Return {drill: names of its events} for names of drills and of events; all where there are none."""
+    """Return {drill: [event name]} for a list of drill and event names. An empty list selects everything."""
     known = {name for each in DRILLS.values() for name in each.events} | set(DRILLS)
     unknown = [word for word in words if word not in known]
     if unknown:
-        raise ValueError(f"there is no event {unknown[0]}; there are {', '.join(sorted(known))}")
+        raise ValueError(f"unknown event {unknown[0]}; choose from {', '.join(sorted(known))}")
     found = {
         name: [event for event in each.events if not words or name in words or event in words]
         for name, each in DRILLS.items()
@@ -170,10 +170,10 @@ def choose(words):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("events", nargs="*", metavar="event", help=f"or all of one: {', '.join(DRILLS)}")
-    parser.add_argument("--inventory", type=Path, help="in place of the scenario's, for events of one deployment")
-    parser.add_argument("--keep", action="store_true", help="leave the hosts")
-    parser.add_argument("--list", action="store_true", help="only print the events")
+    parser.add_argument("events", nargs="*", metavar="event", help=f"an event, or a drill: {', '.join(DRILLS)}")
+    parser.add_argument("--inventory", type=Path, help="use this inventory instead of the scenario's (one drill only)")
+    parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
+    parser.add_argument("--list", action="store_true", help="list the events and exit")
     args = parser.parse_args()
     try:
         chosen = choose(args.events)
@@ -184,16 +184,16 @@ def main():
             print(f"{name}:", *(f"  {each:<26}{DRILLS[name].events[each].title}" for each in names), sep="\n")
         return
     if args.inventory and len(chosen) > 1:
-        parser.error("--inventory is for events of one deployment: add one, or name events")
+        parser.error("--inventory applies to a single drill; specify one drill, or events of one drill")
     began = time.monotonic()
-    found = []
+    results = []
     for name, names in chosen.items():
         inventory = args.inventory or ROOT / "molecule" / DRILLS[name].scenario / "inventory.yml"
-        found += perform(name, names, inventory, args.keep)
-    missed = [each for each in found if each.missed()]
+        results += perform(name, names, inventory, args.keep)
+    failed = [each for each in results if each.missed()]
     count = sum(map(len, chosen.values()))
-    print(f"\n{len(found)} of {count} events, {len(missed)} missed; {(time.monotonic() - began) / 60:.0f} minutes")
-    sys.exit(bool(missed) or len(found) < count)
+    print(f"\nRan {len(results)} of {count} events in {(time.monotonic() - began) / 60:.0f} min; {len(failed)} failed")
+    sys.exit(bool(failed) or len(results) < count)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Deployments that begin plain and open, and are secured by ordinary runs while an application works, and back."""
+"""Drill events that enable and disable TLS, ACL users and the firewall while an application is running."""
 
 import json
 import subprocess
@@ -18,16 +18,16 @@ EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
 OPEN = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
 OPEN.update(redis_default_user=True, redis_users=[])
-# The longest way, from plain text to TLS alone, has three steps.
+# Maximum playbook runs per change. The longest change, from plaintext to required TLS, takes three.
 RUNS = 5
 CA = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 99 -subj /CN=another"
 CA += " -addext keyUsage=critical,keyCertSign,cRLSign"
 
 
 class Secured(Deployment):
-    """What `declared` says is laid over the inventory; `runs` of the playbooks are counted."""
+    """A deployment that starts unsecured. `overrides` are extra variables for every run; `runs` counts the runs."""
 
-    # the .env of the application is on its first host
+    # Extra ansible-playbook options that add an application host. The .env file is read from the first one.
     options_of_app = ()
 
     def __init__(self, inventory, playbook):
@@ -35,13 +35,13 @@ class Secured(Deployment):
         self.options = [*self.options, *self.options_of_app]
         self.folder = tempfile.TemporaryDirectory(prefix="cistern-security-")
         self.host = next(iter(instances.read([str(inventory), *self.options_of_app[1:]], "app").values())).host
-        # this machine has the clients, and is nowhere in the inventory
+        # The clients run on this machine, which is not in the inventory.
         allowed = f"{next(iter(self.nodes.values())).address.rpartition('.')[0]}.1"
         self.declared, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0
         self.lay_over(OPEN)
 
     def lay_over(self, values):
-        """Let the runs from now on have other values of variables; nothing is run."""
+        """Override variables for later runs."""
         self.declared = {**self.declared, **values}
         for node in self.nodes.values():
             node.vars.update(values)
@@ -58,31 +58,37 @@ class Secured(Deployment):
         super().run(self.declared, "app_env")
 
     def bring(self, more=None, **values):
-        """Declare something, and run until it is so. After each run all links are up, and the application is told."""
+        """Override variables, and rerun the playbook until the change is complete.
+
+        After each run, wait for replication and regenerate the application's .env file.
+        """
         self.lay_over(values)
         for _run in range(RUNS):
-            said = " ".join(self.run(more).output.split())
-            self.wait("the links of all replicas", self.are_linked)
+            output = " ".join(self.run(more).output.split())
+            self.wait("all replication links", self.are_linked)
             self.run(name="app_env")
             self.load.ways = self.ways()
-            if "[TLS_ROLLOUT_" not in said:
+            if "[TLS_ROLLOUT_" not in output:
                 self.wait_whole()
                 return
-        raise AssertionError(f"not reached after {RUNS} runs: {said}")
+        raise AssertionError(f"the change is incomplete after {RUNS} runs: {output}")
 
     def are_linked(self):
         reported = [node.direct().info("replication") for node in self.nodes.values()]
         return all(each.get("master_link_status", "up") == "up" for each in reported)
 
     def ways(self):
-        """Return loads by either way, that of the .env first; as long as it names no CAs, the one that is to come."""
+        """Return loads for TLS and plaintext, with the transport in .env first.
+
+        Until .env names a CA, the TLS load uses the deployment's CA if that exists.
+        """
         values = json.loads(self.host.check_output(READ))
-        coming = Path(next(iter(self.nodes.values())).vars["redis_ca_dir"], "ca.crt")
+        deployment_ca = Path(next(iter(self.nodes.values())).vars["redis_ca_dir"], "ca.crt")
         authorities = ""
         if "REDIS_TLS_CA" in values:
             authorities = self.host.check_output(f"cat {values['REDIS_TLS_CA']}")
-        elif coming.is_file():
-            authorities = coming.read_text(encoding="ascii")
+        elif deployment_ca.is_file():
+            authorities = deployment_ca.read_text(encoding="ascii")
         if not authorities:
             return [self.way(values, None)]
         file = Path(self.folder.name, f"{self.runs}.crt")
@@ -90,12 +96,12 @@ class Secured(Deployment):
         return [self.way(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
 
     def ends(self, name, ca):
-        """Return where all listen, by the variable with the port."""
+        """Return [(address, port)] of all nodes. `name` is the port variable, with {} where "tls_" is inserted."""
         return [(node.address, int(node.vars[name.format("tls_" if ca else "")])) for node in self.nodes.values()]
 
 
 class SecuredWatched(Secured, Watched):
-    """Under Sentinel."""
+    """The Sentinel variant."""
 
     def new_load(self):
         self.load = EitherWayLoad(rate=80)
@@ -114,7 +120,7 @@ class SecuredWatched(Secured, Watched):
 
 
 class SecuredCluster(Secured, Cluster):
-    """A cluster. Its application is on the machine that is spare."""
+    """The Cluster variant. The application host is the spare machine."""
 
     options_of_app = ("--inventory", str(Path(__file__).with_name("app.yml")))
 
@@ -124,14 +130,14 @@ class SecuredCluster(Secured, Cluster):
         return self.load
 
     def way(self, values, ca):
-        ends = self.ends("redis_{}port", ca)
-        return ClusterLoad(ends, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
+        endpoints = self.ends("redis_{}port", ca)
+        return ClusterLoad(endpoints, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
 
 
 def transition(name, title):
-    """Declare a way from one state to another; what its event returns is how many runs it takes."""
+    """Register a security change as an event whose note is the number of playbook runs that it took."""
 
-    def keep(function):
+    def register(function):
         def counted(deployment):
             before = deployment.runs
             function(deployment)
@@ -139,7 +145,7 @@ def transition(name, title):
 
         return EVENTS.event(name, title, lost=0, gap=NO_GAP)(counted)
 
-    return keep
+    return register
 
 
 @transition("tls-on", "`redis_tls`: `off` to `required`")
@@ -147,13 +153,13 @@ def tls_on(deployment):
     deployment.bring(redis_tls="required")
 
 
-@transition("users-on", "`redis_users`: one for the application, which changes over to it")
+@transition("users-on", "`redis_users`: user added, application switched to it")
 def users_on(deployment):
     deployment.bring(redis_users=[USER])
     deployment.bring(app_env_redis_user=USER["name"])
 
 
-@transition("users-changed", "`redis_users`: other rules, another user beside")
+@transition("users-changed", "`redis_users`: rules changed, second user added")
 def users_changed(deployment):
     deployment.bring(redis_users=[{**USER, "rules": "~* &* +@all -@dangerous +info +role"}, {**USER, "name": "other"}])
 
@@ -168,16 +174,16 @@ def new_certificates(deployment):
     deployment.bring({"redis_rotate_certificates": deployment.name})
 
 
-@transition("another-ca", "another CA, trusted beside the former one first")
+@transition("another-ca", "CA replaced, with both CAs trusted during the change")
 def another_ca(deployment):
-    former = Path(next(iter(deployment.nodes.values())).vars["redis_ca_dir"])
+    old = Path(next(iter(deployment.nodes.values())).vars["redis_ca_dir"])
     new = Path(deployment.folder.name, "new")
     new.mkdir()
     subprocess.run([*CA.split(), "-keyout", new / "ca.key", "-out", new / "ca.crt"], check=True, capture_output=True)
-    for signs, trusted in ((former, new), (new, former), (new, None)):
+    for issuer, trusted in ((old, new), (new, old), (new, None)):
         folder = Path(tempfile.mkdtemp(dir=deployment.folder.name))
         for name in ("ca.crt", "ca.key"):
-            (folder / name).write_bytes((signs / name).read_bytes())
+            (folder / name).write_bytes((issuer / name).read_bytes())
         if trusted:
             (folder / "trusted").mkdir()
             (folder / "trusted/other.crt").write_bytes((trusted / "ca.crt").read_bytes())
@@ -194,7 +200,7 @@ def firewall_off(deployment):
     deployment.bring(cistern_firewall=False)
 
 
-@transition("default-on", "`redis_default_user`: off to on, and the application back to it")
+@transition("default-on", "`redis_default_user`: off to on, application switched back to it")
 def default_on(deployment):
     deployment.bring(redis_default_user=True)
     deployment.bring(app_env_redis_user="")

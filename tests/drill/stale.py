@@ -1,4 +1,4 @@
-"""A client on the host of a primary that is cut off: it goes on writing to that address, whatever becomes of it."""
+"""A client that shares a network partition with a primary, and keeps writing to its address after a failover."""
 
 import json
 import os
@@ -14,7 +14,7 @@ from write_ledger import Write
 
 
 class Stale:
-    """The load program in the network of one host, until the block ends; afterwards `found` is its account."""
+    """Runs the load generator in a host's network namespace. After the block, `report` holds its JSON report."""
 
     def __init__(self, node):
         self.node = node
@@ -44,9 +44,9 @@ class Stale:
 
     def __exit__(self, *error):
         self.process.send_signal(signal.SIGTERM)
-        said = self.process.communicate(timeout=60)[1]
+        stderr = self.process.communicate(timeout=60)[1]
         if error[0] is None:
-            assert self.account.exists(), f"the client on {self.node} left no account: {said}"
+            assert self.account.exists(), f"the client on {self.node} wrote no report: {stderr}"
             self.found = json.loads(self.account.read_text(encoding="utf-8"))
         self.folder.cleanup()
 

@@ -1,4 +1,4 @@
-"""One mistake at a time: what a slip of the hand would make of Python and of data in YAML."""
+"""Mutation operators for Python source and YAML data. Each mutant differs from the original in one place."""
 
 import ast
 import re
@@ -21,7 +21,7 @@ SIGNS = {ast.Add: "-", ast.Sub: "+", ast.Mult: "//", ast.FloorDiv: "*", ast.Mod:
 
 
 def of_python(text):
-    """Return [(line, what the mistake is, the text with it)] of a module; docstrings and imports are let be."""
+    """Return [(line number, description, mutated source)] for a Python module."""
     tree, lines = ast.parse(text), Lines(text)
     found = []
     for node in ast.walk(tree):
@@ -31,7 +31,7 @@ def of_python(text):
 
 
 class Lines:
-    """Places of a text: ast tells lines, and columns in bytes."""
+    """Converts ast positions (line, byte column) to string offsets."""
 
     def __init__(self, text):
         self.lines = text.splitlines(keepends=True)
@@ -52,46 +52,46 @@ def _slips(node, text, lines):
         was = re.search(r"not in|is not|in|is|[=!<>]=?", text[begin:end])
         if was:
             other = COMPARED[type(node.ops[0])]
-            yield f"{was[0]} is {other}", begin + was.start(), begin + was.end(), other
+            yield f"{was[0]} -> {other}", begin + was.start(), begin + was.end(), other
     elif isinstance(node, ast.BoolOp):
         begin, end = lines.of(node.values[0])[1], lines.of(node.values[1])[0]
         was = re.search(r"\b(and|or)\b", text[begin:end])
         if was:
             other = "or" if was[0] == "and" else "and"
-            yield f"{was[0]} is {other}", begin + was.start(), begin + was.end(), other
+            yield f"{was[0]} -> {other}", begin + was.start(), begin + was.end(), other
     elif isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.Not):
         begin, end = lines.of(node)
-        yield "without not", begin, lines.of(node.operand)[0], ""
+        yield "remove not", begin, lines.of(node.operand)[0], ""
     elif isinstance(node, ast.BinOp) and type(node.op) in SIGNS and not isinstance(node.left, ast.Constant):
         begin, end = lines.of(node.left)[1], lines.of(node.right)[0]
         was = re.search(r"//|[-+*%]", text[begin:end])
         if was:
             other = SIGNS[type(node.op)]
-            yield f"{was[0]} is {other}", begin + was.start(), begin + was.end(), other
+            yield f"{was[0]} -> {other}", begin + was.start(), begin + was.end(), other
     elif isinstance(node, ast.Constant) and isinstance(node.value, bool):
-        yield f"{node.value} is {not node.value}", *lines.of(node), str(not node.value)
+        yield f"{node.value} -> {not node.value}", *lines.of(node), str(not node.value)
     elif isinstance(node, ast.Constant) and isinstance(node.value, int):
-        yield f"{node.value} is {node.value + 1}", *lines.of(node), str(node.value + 1)
+        yield f"{node.value} -> {node.value + 1}", *lines.of(node), str(node.value + 1)
     elif isinstance(node, (ast.If, ast.IfExp)):
         begin, end = lines.of(node.test)
-        yield "a condition is turned", begin, end, f"(not ({text[begin:end]}))"
+        yield "negate condition", begin, end, f"(not ({text[begin:end]}))"
     elif isinstance(node, ast.Return) and node.value is not None and ast.unparse(node.value) != "None":
         begin, end = lines.of(node.value)
-        yield "nothing is returned", begin, end, "None"
+        yield "return None", begin, end, "None"
 
 
 def of_yaml(text):
-    """Return the same of a file of data: a value is another one, or an entry is missing."""
+    """Return [(line number, description, mutated source)] for YAML, with one value changed or one entry removed."""
     found = []
     for number, line in enumerate(text.splitlines(), start=1):
         bare = line.split(" #")[0]
         for was in re.finditer(r"(?<=: )(true|false|-?\d+)(?=$|[,}\] ])", bare):
             other = {"true": "false", "false": "true"}.get(was[0]) or str(int(was[0]) + 1)
-            found.append((number, f"{was[0]} is {other}", _replaced(text, number, was, other)))
+            found.append((number, f"{was[0]} -> {other}", _replaced(text, number, was, other)))
         for was in re.finditer(r"(?<=\[)([a-z][\w-]*), |, ([a-z][\w-]*)(?=\])", bare):
-            found.append((number, f"without {was[1] or was[2]}", _replaced(text, number, was, "")))
+            found.append((number, f"remove {was[1] or was[2]}", _replaced(text, number, was, "")))
         for was in re.finditer(r", ([a-z_]+: [\w.-]+)(?=[,}])", bare):
-            found.append((number, f"without {was[1]}", _replaced(text, number, was, "")))
+            found.append((number, f"remove {was[1]}", _replaced(text, number, was, "")))
     return [each for each in found if _is_other(text, each[2])]
 
 
@@ -103,7 +103,7 @@ def _replaced(text, number, was, other):
 
 
 def _is_other(text, changed):
-    """Whether it is still YAML, and means something else."""
+    """Return whether `changed` is valid YAML with a different value than `text`."""
     try:
         return yaml.safe_load(changed) != yaml.safe_load(text)
     except yaml.YAMLError:

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Do the unit tests notice a mistake? Makes one at a time in pure code and data, and runs the tests that could tell.
+"""Mutation testing: change one place in pure code or data, and check that a unit test fails.
 
-tests/mutants/run.py                       200 of them, drawn by the seed 1; takes ten minutes
-tests/mutants/run.py --count 20 --seed 7   others
-tests/mutants/run.py --only redis/instance those of these files
+tests/mutants/run.py                       200 mutants with seed 1; takes ten minutes
+tests/mutants/run.py --count 20 --seed 7   a different sample
+tests/mutants/run.py --only redis/instance only files whose path contains this string
 
-Works in a copy. A mistake that no test notices survives and is named; tests/mutants/survivors.yml has those that are
-none, each with its reason. The exit code is 1 where more than 5 in 100 survive without one.
+Runs in a temporary copy of the repository and prints each mutant that no test detects. survivors.yml lists the accepted
+survivors with a reason. Exits with status 1 if more than 5% of the mutants survive without being listed.
 """
 
 import argparse
@@ -29,9 +29,9 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "ansible_collections.cistern.core.plugins."
-SECONDS, OF_A_TEST = 300, 30  # a test that computes for longer than this goes round in a circle
+SECONDS, OF_A_TEST = 300, 30  # a test that uses more CPU time is assumed to be in an infinite loop
 ALLOWED = 0.05
-# What decides, and touches nothing. What reads or changes a machine is held by the scenarios.
+# Only code without side effects is mutated. The Molecule scenarios cover code that reads or changes hosts.
 HOST, CONTROLLER = "plugins/module_utils", "plugins/plugin_utils"
 PURE = [
     *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication", "judge", "unit_judge")),
@@ -42,15 +42,15 @@ PURE = [
     f"{HOST}/backup/citus/reach.py",
     *(f"{CONTROLLER}/**/*.py", "plugins/filter/*.py"),
 ]
-# These read the variables of a run, or files of the controller, by Ansible's own means.
+# These files read variables or controller files through Ansible.
 NOT_PURE = {"hostvars.py", "rendering.py", "role_files.py", "polling.py", "module_args.py", "__init__.py", "check.py"}
 DATA = [f"{CONTROLLER}/**/data/*.yml", "roles/*/defaults/main.yml", "roles/*/vars/main/baseline.yml"]
-# They compare a text with another that is made of the same source, so that they would notice any change of data.
+# Skip tests that compare generated documentation with its source, because they would detect any change to data.
 SAME_SOURCE = "not (what_is_generated or everything_is_documented)"
 
 
 def drawn(count, seed, only):
-    """Return [(path, line, what, text)] of mistakes, files in turn so that long ones have no more than short ones."""
+    """Return [(path, line number, description, mutated source)], sampled evenly across files regardless of size."""
     found = []
     paths = [path for pattern in (*PURE, *DATA) for path in sorted(ROOT.glob(pattern)) if path.name not in NOT_PURE]
     for path in dict.fromkeys(paths):
@@ -58,15 +58,15 @@ def drawn(count, seed, only):
         if only and not any(word in name for word in only):
             continue
         text = path.read_text(encoding="utf-8")
-        some = mistakes.of_yaml(text) if path.suffix == ".yml" else mistakes.of_python(text)
-        random.Random(seed).shuffle(some)  # each by itself: a change of one file draws no others of the next
-        found.append([(name, *each) for each in some])
-    turns = [each[turn] for turn in range(max(map(len, found), default=0)) for each in found if turn < len(each)]
-    return turns[:count]
+        mutants = mistakes.of_yaml(text) if path.suffix == ".yml" else mistakes.of_python(text)
+        random.Random(seed).shuffle(mutants)  # seed per file, so that editing one file does not affect the others
+        found.append([(name, *each) for each in mutants])
+    interleaved = [each[turn] for turn in range(max(map(len, found), default=0)) for each in found if turn < len(each)]
+    return interleaved[:count]
 
 
 def imported():
-    """Return {test file: modules of the plugins that it imports, also by way of others}."""
+    """Return {test file: paths of the plugin and support modules that it imports, directly or indirectly}."""
     modules = {
         PREFIX + ".".join(path.relative_to(ROOT / "plugins").with_suffix("").parts): path
         for path in ROOT.glob("plugins/**/*.py")
@@ -101,16 +101,16 @@ def _imports(path, modules):
 
 
 def tests_for(name, known):
-    """Return the test files that could tell, those of its own domain first, then those that import least."""
+    """Return the test files that can detect a mutant of this file: same domain first, then fewest imports."""
     path = ROOT / name
-    able = [test for test, reached in known.items() if path in reached or any(map(reads(path), [test, *reached]))]
+    candidates = [test for test, reached in known.items() if path in reached or any(map(reads(path), [test, *reached]))]
     domain = path.relative_to(ROOT).parts[1 if path.suffix == ".yml" and name.startswith("roles/") else 2]
-    own = {test: domain != test.parent.name for test in able}
-    return [str(test.relative_to(ROOT)) for test in sorted(able, key=lambda test: (own[test], len(known[test]), test))]
+    is_other_domain = {test: domain != test.parent.name for test in candidates}
+    return [str(test.relative_to(ROOT)) for test in sorted(candidates, key=lambda test: (is_other_domain[test], len(known[test]), test))]
 
 
 def reads(path):
-    """Return what says whether a file of Python reads this one: data by its name or the roles, a filter by all."""
+    """Return a predicate for whether a Python file appears to load this data file or filter by name."""
     words = ["plugins/filter/*.py"] if path.parent.name == "filter" else []
     if path.suffix == ".yml":
         words = [path.name] if "data" in path.parts else ["roles/", '"roles"', "role_files"]
@@ -123,7 +123,8 @@ def text_of(path):
 
 
 def preload():
-    """Import what tests need and is not ours, so that each run of them begins with it; leave what is compiled."""
+    """Import third-party test dependencies once, so that forked runs inherit them, and compile the project's modules.
+    """
     with quiet():
         pytest.main(["--collect-only", "-q", "-p", "no:cacheprovider", "tests/unit"])
     here = f"{Path.cwd()}/"
@@ -139,7 +140,7 @@ def quiet():
 
 
 def noticed(tests, words):
-    """Whether one of the tests fails; one that hangs has noticed too."""
+    """Run the tests that match the -k expression, and return whether one fails or times out."""
     if not tests:
         return False
     process = multiprocessing.get_context("fork").Process(target=_run, args=(tests, words))
@@ -152,7 +153,7 @@ def noticed(tests, words):
 
 
 class Impatient:
-    """Ends the run where a test, or what is read before the first, computes for too long."""
+    """A pytest plugin that kills the run if collection or a single test exceeds the CPU time limit."""
 
     def pytest_sessionstart(self):
         signal.setitimer(signal.ITIMER_PROF, OF_A_TEST)
@@ -170,18 +171,18 @@ def _run(tests, words):
 
 def copied(folder):
     copy = Path(folder) / "copy"
-    left = shutil.ignore_patterns(".git", ".venv", ".state", "site", "__pycache__", ".*_cache")
-    shutil.copytree(ROOT, copy, symlinks=True, ignore=left)
+    ignored = shutil.ignore_patterns(".git", ".venv", ".state", "site", "__pycache__", ".*_cache")
+    shutil.copytree(ROOT, copy, symlinks=True, ignore=ignored)
     return copy
 
 
 @contextlib.contextmanager
 def changed(target, text):
-    """A file is another one for a while. It gets its time back too, by which Python knows what it has compiled."""
-    was, times = target.read_bytes(), target.stat()
+    """Replace a file's content temporarily. Its mtime is restored too, so that cached bytecode stays valid."""
+    original, times = target.read_bytes(), target.stat()
     target.write_text(text, encoding="utf-8")
-    yield was.decode()
-    target.write_bytes(was)
+    yield original.decode()
+    target.write_bytes(original)
     os.utime(target, ns=(times.st_atime_ns, times.st_mtime_ns))
 
 
@@ -190,33 +191,33 @@ def main():
     parser.add_argument("--count", type=int, default=200)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="*", default=[])
-    parser.add_argument("--skip", type=int, default=0, help="begin after so many")
+    parser.add_argument("--skip", type=int, default=0, help="skip this many mutants")
     told = parser.parse_args()
     listed = yaml.safe_load((Path(__file__).parent / "survivors.yml").read_text(encoding="utf-8"))
     reasons = {(each["file"], each["line"], each["mistake"]): each["reason"] for each in listed}
-    known, survived, excused, began = imported(), [], [], time.monotonic()
+    imports, survived, accepted, began = imported(), [], [], time.monotonic()
     chosen = drawn(told.count, told.seed, told.only)[told.skip :]
-    able = {name: tests_for(name, known) for name, *_more in chosen}
+    tests_by_file = {name: tests_for(name, imports) for name, *_more in chosen}
     with tempfile.TemporaryDirectory(prefix="cistern-mutants-") as folder:
         copy = copied(folder)
         os.chdir(copy)
         preload()
-        if noticed(sorted({test for tests in able.values() for test in tests}), SAME_SOURCE):
-            sys.exit("without a mistake a test fails: pytest tests/unit")
+        if noticed(sorted({test for tests in tests_by_file.values() for test in tests}), SAME_SOURCE):
+            sys.exit("The unit tests fail without any mutation. Run `pytest tests/unit` and fix them first.")
         sys.dont_write_bytecode = True
         for number, (name, line, what, text) in enumerate(chosen, start=1):
-            with changed(copy / name, text) as was:
-                is_noticed = noticed(able[name], SAME_SOURCE)
-            if not is_noticed:
-                source, here = was.splitlines()[line - 1].strip(), f"{name}:{line}: {what}"
+            with changed(copy / name, text) as original:
+                detected = noticed(tests_by_file[name], SAME_SOURCE)
+            if not detected:
+                source, location = original.splitlines()[line - 1].strip(), f"{name}:{line}: {what}"
                 reason = reasons.get((name, source, what))
-                (excused if reason else survived).append(here)
-                print(f"{'no mistake' if reason else 'SURVIVED'}  {here}\n            {source}", flush=True)
+                (accepted if reason else survived).append(location)
+                print(f"{'accepted' if reason else 'SURVIVED'}  {location}\n          {source}", flush=True)
             if number % 20 == 0:
                 print(f"{number} of {len(chosen)}, {time.monotonic() - began:.0f} s", flush=True)
-    share = len(survived) / max(1, len(chosen))
-    print(f"{len(chosen)} mistakes, seed {told.seed}: {len(survived)} survived ({share:.1%}), {len(excused)} are none")
-    sys.exit(share > ALLOWED)
+    survival_ratio = len(survived) / max(1, len(chosen))
+    print(f"{len(chosen)} mutants, seed {told.seed}: {len(survived)} survived ({survival_ratio:.1%}), {len(accepted)} accepted")
+    sys.exit(survival_ratio > ALLOWED)
 
 
 if __name__ == "__main__":

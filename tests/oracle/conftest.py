@@ -1,4 +1,4 @@
-"""The judges: two hosts of the lab with a real redis-server, unless CISTERN_ORACLE_HOSTS names others."""
+"""Start two lab hosts with real Redis servers, unless CISTERN_ORACLE_HOSTS names other hosts."""
 
 import os
 import subprocess
@@ -9,7 +9,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORY = Path(__file__).with_name("inventory") / "hosts.yml"
-# The packaged server would hold the port that most candidates want.
+# Stop the packaged service, which would occupy the default port.
 INSTALL = """
 export DEBIAN_FRONTEND=noninteractive
 install='apt-get install -qqy --no-install-recommends redis-server'
@@ -23,8 +23,8 @@ def lab(*words):
 
 
 @pytest.fixture(scope="session", autouse=True)
-def judges():
-    """Start the hosts, install the server, and remove them at the end."""
+def redis_hosts():
+    """Start the hosts and install Redis. Remove the hosts after the session."""
     if os.environ.get("CISTERN_ORACLE_HOSTS"):
         yield
         return

@@ -1,10 +1,10 @@
-# What people write into a redis.conf and should not, for the generator. /ORACLE is the candidate's own folder, PORT a free port.
+# Common redis.conf mistakes, for the generator. /ORACLE is replaced by the candidate's directory, and PORT by a free port.
 
-# A value of another type, for any directive.
+# Values of the wrong type, for any directive.
 kinds: [true, maybe, 'true', 'on', 1, 0, 1.5, '1e3', '', none, '0x10', '010', '+5', ' 5', '5 ', '٣', [1, 2], {a: 1}, lots,
         a b, '-5', '--', '[]', no one, none 1]
 
-# Sizes and limits that look right.
+# Sizes and limits that look valid but may not be.
 units: [256MiB, 1t, 1tb, 1.5gb, 1 gb, mb, b, gb1, 1kib, 101%, 5 %, '-5%', '%', 1bb, 256 mb, '1_000', '1,000', 10gigabytes, 1kB,
         99999999999gb, '18446744073709551616', normal 1t 0 0, normal 0 0 -1, master 0 0 0, normal 0 0, normal 0 0 0 x,
         normal 0 0 1s]
@@ -25,7 +25,7 @@ arity:
   template: ['{nope}', '{title', '}', '', ' ', '{', '{title}', '{}', '{{', '{unixsocket}', '{tls-port}', '{server-mode}',
              '{config-file}']
 
-# Directives that are fine one by one.
+# Combinations of directives that are each valid alone.
 together:
   - {cluster-enabled: true, replicaof: 127.0.0.1 1, port: PORT}
   - {cluster-enabled: true, port: PORT, bind: 127.0.0.1}
@@ -55,11 +55,11 @@ together:
   - {sentinel: x}
   - {search.threads: 4}
 
-# Words of old files, and of the server's own tests.
+# Obsolete directives, and directives that exist only for the Redis test suite.
 dead: [list-max-ziplist-entries, vm-enabled, glueoutputbuf, use-exit-on-panic, key-load-delay, lua-replicate-commands,
        io-threads-do-reads, gopher-enabled, hash-max-zipmap-entries]
 
-# Rules of a user; the first ones are good on every version, whatever their order.
+# ACL rules. good_rules are valid in any order on every Redis version.
 good_rules: ['on', 'off', '~*', resetkeys ~a, +@all, -@all, +@read, +get, -flushall, nopass, '>pass', '">pa \"ss"', reset, resetpass,
              '#abababababababababababababababababababababababababababababababab']
 rules: ['on', 'off', allkeys, '~*', '~app:*', resetkeys, +@all, -@all, +@read, -@dangerous, +get, -flushall, +set, +config|get,

@@ -1,7 +1,7 @@
-"""Random configurations in the inventory's spelling: valid ones, and ones with a single fault that people make.
+"""Generate random `redis_config` mappings: valid ones, and ones with a single common mistake.
 
-Everything comes from the schema and a seeded random generator, so a run can be repeated. What depends on the machine
-alone (certificates and folders that exist, free ports, locales) is drawn from what every host has.
+The output depends only on the schema and the seed. Host-dependent values, such as paths, ports and locales, are limited
+to those that work on every host.
 """
 
 import pathlib
@@ -54,7 +54,7 @@ PATHS = {
 }
 SIZES = ["b", "k", "kb", "m", "mb", "g", "gb", "KB", "Mb", "GB", ""]
 RENAMES = ['FLUSHALL ""', "flushdb ''", "DEBUG dbg", "KEYS keys-secret"]
-# Good values of the types that are texts and lines; @ stands for a random word.
+# Valid values of the string-like types. @ is replaced by a random word.
 GOOD = {
     "string": ["@", "", "a b"],
     "filename": ["@", "@.x", "a b"],
@@ -83,22 +83,22 @@ GOOD = {
 
 
 class Generator:
-    """Draws candidates for servers of one version. `known` are the schema's names that this version has."""
+    """Generates configurations for one server version. `known` is the part of the schema that this version supports."""
 
     def __init__(self, schema: dict, known: dict, seed: int):
         self.schema, self.known, self.random = schema, known, random.Random(seed)
 
     def candidates(self, count: int) -> list[dict]:
-        """That many configurations: half valid by intention, half with one fault."""
+        """Return `count` configurations, alternately faulty and valid."""
         return [self.valid() if number % 2 else self.faulty() for number in range(count)]
 
     def valid(self) -> dict:
-        """A few directives with values that should do."""
+        """Return a few directives with valid values."""
         names = self.random.sample(sorted(self.known), self.random.choice([1, 2, 3, 5, 8, 20]))
         return {name: self.value(name) for name in names}
 
     def faulty(self) -> dict:
-        """A valid configuration and one fault in it."""
+        """Return a valid configuration with one fault added."""
         config = self.valid()
         name = self.random.choice(sorted(config))
         faults = [self.typo, self.foreign, self.other_case, self.unit, self.twice, self.null, self.dead]
@@ -107,7 +107,7 @@ class Generator:
         return config
 
     def value(self, name: str) -> object:
-        """A value that the schema allows."""
+        """Return a value that the schema allows for this directive."""
         spec, pick = self.known[name], self.random.choice
         kind = spec["type"]
         low, high = spec.get("min", 0), spec.get("max")
@@ -131,8 +131,8 @@ class Generator:
             return pick([f"{self.random.randint(2, 2000)}{pick(units)}", max(low, 64), number])
         if kind in ("enum", "words"):
             words = spec["values"]
-            some = self.random.sample(words, self.random.randint(0, len(words)))
-            return pick(words) if kind == "enum" else " ".join(some)
+            subset = self.random.sample(words, self.random.randint(0, len(words)))
+            return pick(words) if kind == "enum" else " ".join(subset)
         if kind == "events":
             return "".join(self.random.sample(spec["values"], self.random.randint(0, 6)))
         if kind == "path":
@@ -147,12 +147,12 @@ class Generator:
         return value.replace("@", "".join(self.random.choices(WORD, k=8))) if isinstance(value, str) else value
 
     def user(self, rules: list[str]) -> str:
-        """A user line of some of these rules."""
+        """Return a `user` line with a random subset of `rules`."""
         name = "".join(self.random.choices(WORD, k=6))
         return " ".join([name, *self.random.sample(rules, self.random.randint(0, 5))])
 
     def typo(self, config: dict, name: str) -> None:
-        """A letter less, more or exchanged."""
+        """Misspell the directive's name."""
         at = self.random.randrange(len(name))
         other = self.random.choice(
             [name[:at] + name[at + 1 :], name[:at] + "x" + name[at:], name[:at] + name[at:][::-1], name + "s", "", "zz"]
@@ -160,18 +160,18 @@ class Generator:
         config[other.replace("\n", "")] = config.pop(name)
 
     def foreign(self, config: dict, name: str) -> None:
-        """A directive of another version."""
+        """Add a directive of another Redis version."""
         others = sorted(set(self.schema) - set(self.known))
         other = self.random.choice(others)
         line = self.schema[self.schema[other].get("alias", other)]
         config[other] = line.get("default") if isinstance(line.get("default"), str) else "no"
 
     def other_case(self, config: dict, name: str) -> None:
-        """The name spelled as programs or shouting people do."""
+        """Change the name to upper case, title case or underscores."""
         config[self.random.choice([name.upper(), name.replace("-", "_"), name.title()])] = config.pop(name)
 
     def bound(self, config: dict, name: str) -> None:
-        """A number just outside, at the edge, or far away."""
+        """Set a number at, just beyond or far beyond its limit."""
         numbers = [
             one
             for one, spec in self.known.items()
@@ -187,19 +187,19 @@ class Generator:
             config[name] = self.random.choice([edge, str(edge), f"{edge}%"])
 
     def kind(self, config: dict, name: str) -> None:
-        """A value of another type."""
+        """Set a value of the wrong type."""
         config[name] = self.random.choice(FAULTS["kinds"])
 
     def some(self, *types: str) -> str:
-        """A name of one of these types."""
+        """Return a random directive of one of these types."""
         return self.random.choice([name for name, spec in self.known.items() if spec["type"] in types])
 
     def unit(self, config: dict, name: str) -> None:
-        """A size with a unit that the server does not know."""
+        """Set a size with a doubtful unit."""
         config[self.some("memory", "memory_or_percent", "int", "output_limits")] = self.random.choice(FAULTS["units"])
 
     def arity(self, config: dict, name: str) -> None:
-        """Too many or too few arguments."""
+        """Set too many or too few arguments."""
         name = self.some(*FAULTS["arity"], "user")
         if self.known[name]["type"] == "user":
             users = [self.user(FAULTS["rules"]) for _ in range(self.random.choice([1, 1, 2]))]
@@ -208,7 +208,7 @@ class Generator:
             config[name] = self.random.choice(FAULTS["arity"][self.known[name]["type"]])
 
     def nasty(self, config: dict, name: str) -> None:
-        """Text that breaks careless quoting."""
+        """Set a string that requires careful quoting."""
         name = self.some("string", "filename", "hostname", "nodename", "events", "words", "template", "enum")
         if name != "cluster-config-file":
             config[name] = self.random.choice(
@@ -216,7 +216,7 @@ class Generator:
             )
 
     def twice(self, config: dict, name: str) -> None:
-        """A list where one value is meant, or a directive under both its names."""
+        """Set a list instead of a single value, or set both a directive and its alias."""
         aliases = [one for one in self.known if "alias" in self.schema[one]]
         if self.random.random() < 0.5:
             config[name] = [self.value(name), self.value(name)]
@@ -227,15 +227,15 @@ class Generator:
                 config[self.schema[alias]["alias"]] = self.value(alias)
 
     def null(self, config: dict, name: str) -> None:
-        """A directive taken away."""
+        """Set the directive to null, which removes it."""
         config[name] = None
 
     def together(self, config: dict, name: str) -> None:
-        """Directives that are fine one by one."""
+        """Add directives that are valid alone but may conflict."""
         port = self.random.randint(20000, 32000)
-        some = self.random.choice(FAULTS["together"])
-        config.update({key: port if value == "PORT" else value for key, value in some.items()})
+        combination = self.random.choice(FAULTS["together"])
+        config.update({key: port if value == "PORT" else value for key, value in combination.items()})
 
     def dead(self, config: dict, name: str) -> None:
-        """A word that means nothing to this server."""
+        """Add an obsolete or test-only directive."""
         config[self.random.choice(FAULTS["dead"])] = self.random.choice([True, 5])

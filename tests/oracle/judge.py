@@ -1,15 +1,15 @@
-"""Asks the real redis-server of this machine. Runs on a host, needs nothing but Python; JSON in, JSON out.
+"""Test configurations against the real redis-server of a host. Uses only the standard library.
 
-The controller hands over this file with `python3 -c` and the question on standard input:
+The controller runs this file with `python3 -c`, sends a JSON request on stdin, and reads a JSON result from stdout:
   {"do": "start", "files": {name: text}, "candidates": [{"text": redis.conf, "ping": true}, ...]}
-      starts the server on each candidate, in a folder of its own that the text calls /ORACLE, until it accepts
-      connections or gives up; the answer is null for a good one, else what the server said.
+      Start a server with each candidate, in a temporary directory that replaces /ORACLE in the text. The result has
+      null for each server that accepted connections, and the error log for each that did not.
   {"do": "facts", "names": [...]}
-      version, CONFIG GET *, CONFIG GET of each name, and what CONFIG SET says to each value.
-  {"do": "read", "files": {}, "text": redis.conf, "password": it, "names": [...]}
-      starts the server and says what CONFIG GET has for each name.
+      Return the version, CONFIG GET *, CONFIG GET of each name, and the reply to CONFIG SET with each current value.
+  {"do": "read", "files": {}, "text": redis.conf, "password": password, "names": [...]}
+      Start a server and return CONFIG GET of each name.
 
-Parsing alone is not enough of a judge: ACL rules, TLS, cluster and (from Redis 8 on) unknown names are looked at later.
+Parsing is not enough: ACL rules, TLS, cluster settings and, since Redis 8, unknown names are checked later in startup.
 """
 
 import concurrent.futures
@@ -27,18 +27,18 @@ import tempfile
 import threading
 import time
 
-# What the machine lacks says nothing about a configuration.
+# These errors are caused by the host, not by the configuration.
 MACHINE = re.compile(
     r"Cannot assign requested address|Permission denied|Name or service not known|"
     r"Address family not supported|Name does not resolve|Temporary failure in name resolution"
 )
-# The log must reach us, and the process must stay ours; all else is as the candidate says.
+# Keep the server in the foreground and its log on stdout. All other settings come from the candidate.
 OURS = ["--daemonize", "no", "--supervised", "no", "--syslog-enabled", "no", "--logfile", "", "--loglevel", "notice"]
 READY = re.compile(r"[Rr]eady to accept connections")
 
 
 def unprivileged():
-    """Arguments of subprocess that run the server as its own user, as far as we may."""
+    """Return the Popen arguments that run the server as `redis` or `nobody` if this process is root."""
     if os.geteuid():
         return {}
     for name in ("redis", "nobody"):
@@ -51,16 +51,16 @@ def unprivileged():
 
 
 class Server:
-    """A redis-server in a folder of its own, gone with all it made at the end of the block."""
+    """A redis-server in a temporary directory. Both are removed at the end of the block."""
 
     def __init__(self, text, files, options=()):
         self.folder = tempfile.mkdtemp(prefix="oracle-")
-        who = unprivileged()
+        run_as = unprivileged()
         for name, content in {**files, "redis.conf": text}.items():
             with open(os.path.join(self.folder, name), "wb") as file:
                 file.write(content.replace("/ORACLE", self.folder).encode("utf-8", "surrogateescape"))
         for name in [".", *os.listdir(self.folder)]:
-            os.chown(os.path.join(self.folder, name), who.get("user", -1), who.get("group", -1))
+            os.chown(os.path.join(self.folder, name), run_as.get("user", -1), run_as.get("group", -1))
         self.socket = os.path.join(self.folder, "ping.sock")
         self.process = subprocess.Popen(
             [
@@ -73,7 +73,7 @@ class Server:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             start_new_session=True,
-            **who,
+            **run_as,
         )
         self.said = b""
 
@@ -88,7 +88,7 @@ class Server:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def fatal(self, seconds=20):
-        """None as soon as the server accepts connections, '' if the machine lacks something; else its last words."""
+        """Return None once the server accepts connections, "" if it failed because of the host, or else its error."""
         timer = signal_later(self.process, seconds)
         try:
             for line in self.process.stdout:
@@ -101,7 +101,7 @@ class Server:
         return "" if MACHINE.search(text) else reason(text)
 
     def ask(self, *words, password=None):
-        """One command over the socket, the whole answer parsed."""
+        """Send one command over the Unix socket and return the parsed reply."""
         with socket.socket(socket.AF_UNIX) as link:
             link.settimeout(10)
             link.connect(self.socket)
@@ -114,14 +114,14 @@ class Server:
 
 
 def signal_later(process, seconds):
-    """A timer that ends a server which neither starts nor gives up."""
+    """Start and return a timer that kills the process after `seconds`."""
     timer = threading.Timer(seconds, process.kill)
     timer.start()
     return timer
 
 
 def answer(stream):
-    """One reply of the server: text, number or list; errors as '-ERR ...'."""
+    """Parse one RESP reply into a string, a list or None. Errors are strings that start with "-"."""
     line = stream.readline().rstrip(b"\r\n")
     mark, rest = line[:1], line[1:]
     if mark == b"$":
@@ -132,38 +132,38 @@ def answer(stream):
 
 
 def reason(text):
-    """The lines of the server's farewell that tell why."""
+    """Extract the cause of a startup failure from the server's log."""
     fatal = re.search(r"FATAL CONFIG FILE ERROR.*", text, re.S)
     lines = (fatal.group(0) if fatal else text).strip().splitlines()
-    return " / ".join(line for line in lines[-6:])[-600:] or "ended without a word"
+    return " / ".join(line for line in lines[-6:])[-600:] or "exited without output"
 
 
 def judge(candidate, files):
-    """None for a good candidate, else what the server said. A port that is taken just now gets more tries."""
-    for again in range(3):
-        said = verdict(candidate, files)
-        if not said or "Address already in use" not in said:
+    """Return the result of try_candidate, retrying if the port is in use."""
+    for attempt in range(3):
+        error = verdict(candidate, files)
+        if not error or "Address already in use" not in error:
             break
-        time.sleep(0.2 * (again + 1))
-    return said
+        time.sleep(0.2 * (attempt + 1))
+    return error
 
 
 def verdict(candidate, files):
-    """None for a good candidate, else what the server said."""
+    """Return None if the server starts with this candidate, or else the error."""
     ping = candidate.get("ping")
     try:
         with Server(candidate["text"], files, OURS + (["--unixsocket", "@SOCKET@"] if ping else [])) as server:
-            said = server.fatal()
-            if said is None and ping:
-                # That it wants a password or its primary is an answer, too.
-                return None if server.ask("PING") else "no answer to PING"
-            return said or None
+            startup_error = server.fatal()
+            if startup_error is None and ping:
+                # An error such as NOAUTH or MASTERDOWN also counts as a reply.
+                return None if server.ask("PING") else "no reply to PING"
+            return startup_error or None
     except OSError as error:
-        return f"judge: {error}"
+        return f"cannot run the server: {error}"
 
 
 def start(question):
-    """Verdicts in the order of the candidates; progress on standard error."""
+    """Return None or an error for each candidate, in order. Progress is printed to stderr."""
     candidates, done, began = question["candidates"], 0, time.time()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         verdicts = []
@@ -176,11 +176,11 @@ def start(question):
 
 
 def facts(question):
-    """What the server says about its directives."""
+    """Return {version, listed, known, set} for a server with the default configuration."""
     with Server("port 0\n", {}, ["--unixsocket", "@SOCKET@"]) as server:
-        said = server.fatal()
-        if said:
-            raise SystemExit(said)
+        error = server.fatal()
+        if error:
+            raise SystemExit(error)
         flat = server.ask("CONFIG", "GET", "*")
         listed = dict(zip(flat[::2], flat[1::2]))
         known = {}
@@ -189,24 +189,24 @@ def facts(question):
             if len(pair) == 2:
                 known[name] = pair[1]
         replies = {name: server.ask("CONFIG", "SET", name, value) for name, value in known.items()}
-        about = server.ask("INFO", "server")
-        found = re.search(r"(valkey)_version:(\S+)", about) or re.search(r"(redis)_version:(\S+)", about)
+        info = server.ask("INFO", "server")
+        found = re.search(r"(valkey)_version:(\S+)", info) or re.search(r"(redis)_version:(\S+)", info)
         version = " ".join(found.groups())
     return {"version": version, "listed": listed, "known": known, "set": replies}
 
 
 def read(question):
-    """What CONFIG GET says of a configuration that is expected to be good."""
+    """Start a server with a valid configuration, and return {name: CONFIG GET value}."""
     with Server(question["text"], question["files"], [*OURS, "--unixsocket", "@SOCKET@"]) as server:
-        said = server.fatal()
-        if said:
-            raise SystemExit(said)
+        error = server.fatal()
+        if error:
+            raise SystemExit(error)
         pairs = {name: server.ask("CONFIG", "GET", name, password=question["password"]) for name in question["names"]}
     return {name: pair[1] if len(pair) == 2 and not str(pair).startswith("-") else pair for name, pair in pairs.items()}
 
 
 def main():
-    """Read the question, write the answer."""
+    """Read the request from stdin and write the result to stdout."""
     question = json.load(sys.stdin)
     json.dump({"start": start, "facts": facts, "read": read}[question["do"]](question), sys.stdout)
 

@@ -1,4 +1,4 @@
-"""The endpoints. What a request may say is in the types; who may ask for what is in `Me` and `Other`."""
+"""HTTP endpoints. The parameter types validate input; `Me` authenticates and `Other` authorizes."""
 
 from asyncio import gather
 from typing import Annotated
@@ -14,7 +14,7 @@ from app.request import Me, noted, token
 LARGEST = 2**63 - 1
 Id = Annotated[int, Path(ge=1, le=LARGEST)]
 Limit, Offset = Annotated[int, Query(ge=1, le=100)], Annotated[int, Query(ge=0, le=LARGEST)]
-# A name or an address is a part of a key, where a colon divides.
+# User names and email addresses are part of cache keys, so they must not contain the separator ":".
 Name = Annotated[str, StringConstraints(pattern=r"^[\w.-]{2,32}$")]
 Email = Annotated[str, StringConstraints(pattern=r"^[^\s:@\x00]+@[^\s:@\x00]+$", max_length=254), Body()]
 Text = Annotated[str, StringConstraints(pattern=r"^[^\x00]+$", max_length=4000), Body(embed=True)]
@@ -27,11 +27,11 @@ def _running(request: Request):
 
 
 def _other(user1: Id, user2: Id, me: Me):
-    """Return with whom I have this conversation. Another user's is refused, whether there is one or not."""
+    """Return the other member of the conversation. Respond 403 to non-members, even if it does not exist."""
     if me not in (user1, user2):
-        raise HTTPException(403, "This conversation is not yours.")
+        raise HTTPException(403, "You are not a member of this conversation.")
     if user1 == user2:
-        raise HTTPException(422, "A conversation has two users.")
+        raise HTTPException(422, "A conversation needs two different users.")
     return user2 if me == user1 else user1
 
 
@@ -43,7 +43,7 @@ Other = Annotated[int, Depends(_other)]
 async def register(username: Annotated[Name, Body()], email: Email, chat: Running, request: Request):
     user = await chat.register(username, email)
     if user is None:
-        raise HTTPException(409, "Somebody has this name or address.")
+        raise HTTPException(409, "This user name or email address is already registered.")
     return {**user, "token": token(request.app.state.session_key, user["user_id"])}
 
 
@@ -64,11 +64,11 @@ async def presence(online: Annotated[bool, Body(embed=True)], chat: Running, me:
 
 @router.get("/conversations")
 async def conversations(chat: Running, me: Me) -> list[dict]:
-    """My conversations, the newest first. `online` is null where nobody knows, because the cache is away."""
+    """List the caller's conversations, newest first. `online` is null while the cache is unavailable."""
     partners, unread = await gather(chat.partners(me), chat.unread(me))
     users, online = await gather(chat.users("user_id", partners), chat.presence.online(partners))
     states = [(unread.get(str(each), 0), None if online is None else each in online) for each in partners]
-    return [{**_public(user), "unread": count, "online": here} for user, (count, here) in zip(users, states) if user]
+    return [{**_public(user), "unread": count, "online": is_online} for user, (count, is_online) in zip(users, states) if user]
 
 
 @router.get("/unread-count")
@@ -83,7 +83,7 @@ async def messages(chat: Running, me: Me, other: Other, limit: Limit = 20, offse
 
 @router.post(MESSAGES, status_code=201)
 async def send(body: Text, chat: Running, me: Me, other: Other):
-    _found((await chat.users("user_id", [other]))[0], "There is no such user.")
+    _found((await chat.users("user_id", [other]))[0], "User not found.")
     return await chat.write("message_sent", me, other, chat.database.send(me, other, body))
 
 
@@ -91,13 +91,13 @@ async def send(body: Text, chat: Running, me: Me, other: Other):
 async def edit(message_id: Id, body: Text, chat: Running, me: Me, other: Other):
     change = chat.database.edit(me, other, message_id, body)
     edited = await chat.write("message_updated", me, other, change, message_id=message_id)
-    return _found(edited, "You have no such message.")
+    return _found(edited, "Message not found.")
 
 
 @router.delete(MESSAGES + "/{message_id}", status_code=204)
 async def delete(message_id: Id, chat: Running, me: Me, other: Other):
     change = chat.database.delete(me, other, message_id)
-    _found(await chat.write("message_deleted", me, other, change, message_id=message_id), "You have no such message.")
+    _found(await chat.write("message_deleted", me, other, change, message_id=message_id), "Message not found.")
 
 
 @router.post("/conversations/{user1}/{user2}/read", status_code=204)
@@ -107,14 +107,14 @@ async def mark_read(chat: Running, me: Me, other: Other):
 
 @router.get("/health")
 async def health(chat: Running, response: Response):
-    """200 as long as the database answers: without the cache everything works, slower."""
-    away = chat.cache.server.away
-    state = {"status": "degraded" if away else "ok", "database": "ok", "cache": away or "ok"}
+    """Respond 200 while the database is reachable. Without the cache, the status is `degraded`."""
+    reason = chat.cache.server.away
+    state = {"status": "degraded" if reason else "ok", "database": "ok", "cache": reason or "ok"}
     try:
         await chat.database.users("user_id", [])
     except psycopg.OperationalError:
         response.status_code = 503
-        state |= {"status": "down", "database": "does not answer"}
+        state |= {"status": "down", "database": "unreachable"}
     return state
 
 
@@ -125,17 +125,17 @@ async def cache_stats(chat: Running):
 
 @router.get("/stream")
 async def stream(chat: Running, me: Me):
-    """Server-Sent Events: `changed` when there is something new for me, and each second what /cache/stats has."""
+    """Stream Server-Sent Events: `changed` when the caller's data changes, and cache statistics every second."""
     return StreamingResponse(chat.live.events(me), 200, {"Cache-Control": "no-store"}, "text/event-stream")
 
 
-def _found(value, sentence):
+def _found(value, message):
     if not value:
-        raise HTTPException(404, sentence)
+        raise HTTPException(404, message)
     return value
 
 
 def _public(user):
-    """Return what others may know of a user."""
-    _found(user, "There is no such user.")
+    """Return the fields of a user that other users may see."""
+    _found(user, "User not found.")
     return {"user_id": user["user_id"], "username": user["username"]}

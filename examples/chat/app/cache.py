@@ -1,8 +1,8 @@
-"""Cache-aside with one loader a key and nothing stale left behind.
+"""Cache-aside with leases, which prevent both cache stampedes and stale writes.
 
-Who misses takes a lease: writes a token under the key, and goes to the database. Others see the token and wait for the
-value. It is written only over that token. A change drops the key once it is committed, and the token with it: a reader
-who has seen the database as it was before finds the token gone, and writes nothing. So does `cache_invalidate.yml`.
+On a miss, a reader stores a lease token under the key and queries the database. Other readers see the token and wait.
+The value is stored only if the token is still there. A writer deletes the key after its commit, which also deletes the
+token, so a reader that loaded the old row cannot cache it. `cache_invalidate.yml` has the same effect.
 """
 
 import asyncio
@@ -18,21 +18,22 @@ from app.server import Away
 
 LEASE = b"lease:"
 FILL = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2], 'PX', ARGV[3])"
-# Seconds: a lease, which outlives every query; how long others wait for its value; and how often they look.
+# The lease lasts longer than any query. Other readers poll for its value until the wait times out.
 LEASED, PATIENCE, POLL = 10, 2.0, 0.01
-# For which share of the time to live it is cached that something is not there; bytes of JSON that are compressed.
+# The fraction of the TTL for which a missing row is cached, and the JSON size in bytes above which values are
+# compressed.
 ABSENT, LARGE = 0.1, 1024
 
 
 class Cache:
-    """`hits` and `misses` count keys by family."""
+    """Reads through the cache. `hits` and `misses` count keys per family."""
 
     def __init__(self, server):
         self.server, self.policy = server, server.policy
         self.hits, self.misses = Counter(), Counter()
 
     async def get(self, family, load, **names):
-        """Return the value for these placeholders from the cache, or else from `load()`."""
+        """Return the cached value of the key with these placeholder values, or call `load()` on a miss."""
 
         async def load_one(_rows):
             return [await load()]
@@ -40,8 +41,8 @@ class Cache:
         return (await self.get_many(family, [names], load_one))[0]
 
     async def get_many(self, family, rows, load):
-        """Return a value for each of these {placeholder: value}; `load(rows)` returns those of the missing ones."""
-        if family not in self.policy.families:  # the inventory has taken it away
+        """Return one value for each {placeholder: value} in `rows`. `load(rows)` loads the values of the misses."""
+        if family not in self.policy.families:  # the family was removed from the inventory
             return await self._load(family, rows, load)
         wanted = {self.policy.key(family, row): row for row in rows}
         found = {}
@@ -54,14 +55,14 @@ class Cache:
 
     @asynccontextmanager
     async def change(self, event, **values):
-        """Around a write: drop what the event drops at its end, also where the database did not say how it went."""
+        """Wrap a database write, and invalidate the event's keys afterwards, even if its outcome is unknown."""
         try:
             yield values
         finally:
             await self.server.drop(event, values)
 
     def stats(self):
-        """Return what the servers count since they started, and what this process does by family."""
+        """Return the Redis counters since server start, and this process's counters per family."""
         total = Counter()
         for info in self.server.info.values():
             total.update({name: info[name] for name in ("keyspace_hits", "keyspace_misses", "used_memory")})
@@ -75,39 +76,39 @@ class Cache:
         }
 
     async def _collect(self, family, wanted, load, found):
-        """Put into `found` what the cache has, what others are loading, and what it does not have yet."""
+        """Fill `found` with cached values, values that other readers are loading, and values loaded under a lease."""
         token = LEASE + secrets.token_hex(8).encode()
-        missing, until = dict(wanted), time.monotonic() + PATIENCE
-        while missing and time.monotonic() < until:
+        missing, deadline = dict(wanted), time.monotonic() + PATIENCE
+        while missing and time.monotonic() < deadline:
             began = time.perf_counter()
             replies = dict(zip(missing, await self.server.values([*missing])))
-            there = {key: reply for key, reply in replies.items() if reply and not reply.startswith(LEASE)}
+            cached = {key: reply for key, reply in replies.items() if reply and not reply.startswith(LEASE)}
             try:
-                found.update({key: unpacked(reply) for key, reply in there.items()})
-            except (ValueError, zlib.error):  # somebody else's; it is loaded anew
-                await self.server.send(*[("UNLINK", key) for key in there])
+                found.update({key: unpacked(reply) for key, reply in cached.items()})
+            except (ValueError, zlib.error):  # not written by this application; load it again
+                await self.server.send(*[("UNLINK", key) for key in cached])
                 continue
-            self.hits[family] += len(there)
-            if there:
+            self.hits[family] += len(cached)
+            if cached:
                 note("cache", family, began)
             absent = [key for key, reply in replies.items() if reply is None]
             leases = await self.server.send(*[("SET", key, token, "NX", "EX", LEASED) for key in absent])
-            mine = {key: missing[key] for key, lease in zip(absent, leases) if lease}
-            if mine:
-                await self._fill(family, mine, token, load, found)
+            leased = {key: missing[key] for key, lease in zip(absent, leases) if lease}
+            if leased:
+                await self._fill(family, leased, token, load, found)
             missing = {key: row for key, row in missing.items() if key not in found}
-            if missing and not mine:
+            if missing and not leased:
                 await asyncio.sleep(POLL)
 
     async def _fill(self, family, rows, token, load, found):
         try:
             found.update(zip(rows, await self._load(family, [*rows.values()], load)))
         except BaseException:
-            with suppress(Away):  # nobody has to wait for a value that does not come
+            with suppress(Away):  # release the leases so that other readers stop waiting
                 await self.server.send(*[("UNLINK", key) for key in rows])
             raise
-        lives = {key: self.policy.milliseconds(family, ABSENT if found[key] is None else 1) for key in rows}
-        await self.server.send(*[("EVAL", FILL, 1, key, token, packed(found[key]), lives[key]) for key in rows])
+        ttls_ms = {key: self.policy.milliseconds(family, ABSENT if found[key] is None else 1) for key in rows}
+        await self.server.send(*[("EVAL", FILL, 1, key, token, packed(found[key]), ttls_ms[key]) for key in rows])
 
     async def _load(self, family, rows, load):
         self.misses[family] += len(rows)
@@ -122,11 +123,11 @@ def _rated(hits, misses):
 
 
 def packed(value):
-    """Return JSON, compressed where it is large. Never pickle: who can write into a cache would run code here."""
+    """Encode a value as JSON, compressed if it is large. Pickle would let any Redis client run code here."""
     text = json.dumps(value, separators=(",", ":"), ensure_ascii=False).encode()
     return zlib.compress(text, 1) if len(text) > LARGE else text
 
 
 def unpacked(stored):
-    """Return the value. No JSON begins with an x, and everything that zlib writes does."""
+    """Decode a cached value. zlib output starts with "x", which JSON never does."""
     return json.loads(zlib.decompress(stored) if stored.startswith(b"x") else stored)

@@ -1,6 +1,6 @@
-"""What the application does: a read goes through the cache, a write names the event that drops what it changes."""
+"""Application logic. Reads go through the cache, and each write names the event that invalidates its keys."""
 
-# Pages of a conversation that are cached. Who scrolls further back, or in other steps, asks the database.
+# Only these pages of a conversation are cached. Other offsets and page sizes go to the database.
 PAGES = [{"limit": 20, "offset": offset} for offset in (0, 20, 40)]
 
 
@@ -9,7 +9,7 @@ class Chat:
         self.cache, self.database, self.presence, self.live = cache, database, presence, live
 
     async def users(self, column, values):
-        """Return the users with these `user_id` or `username`, None for one who is not there."""
+        """Look up users by `user_id` or `username`. The result has None for each unknown user."""
         family = {"user_id": "user_profile", "username": "user_username"}[column]
 
         async def load(rows):
@@ -24,7 +24,7 @@ class Chat:
         return await self.cache.get("unread_count", lambda: self.database.unread(user), user_id=user)
 
     async def messages(self, user, other, **page):
-        """Return a page of a conversation. Both members share its key: the rules drop it in both directions."""
+        """Return a page of a conversation. Both members share one key; the rules invalidate either order of IDs."""
         if page not in PAGES:
             return await self.database.messages(user, other, **page)
         names = {**page, "user1": min(user, other), "user2": max(user, other)}
@@ -38,14 +38,14 @@ class Chat:
         return user
 
     async def write(self, event, sender, receiver, change, **values):
-        """Await a change, drop what its event drops, and announce it last: who looks then must find what is new."""
+        """Await a write, invalidate its keys, and only then notify clients, so that they read the new data."""
         async with self.cache.change(event, user1=sender, user2=receiver, **values) as values:
             changed = await change
         await self.live.announce(event, values)
         return changed
 
     async def warm(self):
-        """Have in the cache what those who are online will ask for next; what is there stays as it is."""
+        """Preload the data that online users will request next. Cached values are kept."""
         for user in (await self.presence.online() or [])[:500]:
             await self.unread(user)
             partners = await self.partners(user)

@@ -1,4 +1,4 @@
-"""The client of Redis that the `.env` asks for: through Sentinel, of a cluster, or of one server."""
+"""Create the Redis client that `.env` describes: Sentinel, Cluster or a single server."""
 
 from urllib.parse import urlsplit
 
@@ -10,33 +10,36 @@ from redis.backoff import NoBackoff
 
 from app.settings import endpoints
 
-# Seconds that a server has for one answer. The cache gives up sooner than a reader would.
+# Timeout in seconds for one Redis reply. It is short, so that requests can fall back to the database.
 PATIENCE = 1.0
 
 
 def connect(settings, met=None):
-    """Return the client, which has contacted nobody yet; `met(connection)` greets one server, and may refuse it."""
+    """Return a client that has not connected yet.
+
+    Except in Cluster mode, `on_connect(connection)` initializes each new connection and may raise to reject it.
+    """
     ca = settings.redis_tls_ca
-    shown = {"ssl_certfile": settings.redis_tls_cert, "ssl_keyfile": settings.redis_tls_key}
-    shared = {"ssl": True, "ssl_ca_certs": ca, "ssl_check_hostname": True, **shown} if ca else {}
+    client_certificate = {"ssl_certfile": settings.redis_tls_cert, "ssl_keyfile": settings.redis_tls_key}
+    shared = {"ssl": True, "ssl_ca_certs": ca, "ssl_check_hostname": True, **client_certificate} if ca else {}
     shared |= {"socket_timeout": PATIENCE, "socket_connect_timeout": PATIENCE}
     login = {"username": settings.redis_username, "password": settings.redis_password.get_secret_value() or None}
     retry = Retry(NoBackoff(), int(settings.redis_retry_on_timeout))
-    own = {**shared, **login, "max_connections": settings.redis_max_connections, "retry": retry}
+    options = {**shared, **login, "max_connections": settings.redis_max_connections, "retry": retry}
     if settings.redis_cluster_nodes:
         nodes = [ClusterNode(address, port) for address, port in endpoints(settings.redis_cluster_nodes)]
-        return RedisCluster(startup_nodes=nodes, **own)
-    own["redis_connect_func"] = met
+        return RedisCluster(startup_nodes=nodes, **options)
+    options["redis_connect_func"] = met
     if settings.redis_sentinels:
         shared["password"] = settings.redis_sentinel_password.get_secret_value() or None
         sentinels = Sentinel(endpoints(settings.redis_sentinels), sentinel_kwargs=shared)
-        return sentinels.master_for(settings.redis_sentinel_master, **own)
+        return sentinels.master_for(settings.redis_sentinel_master, **options)
     url = urlsplit(settings.redis_url)
-    return Redis(host=url.hostname, port=url.port or 6379, db=int(url.path.strip("/") or 0), **own)
+    return Redis(host=url.hostname, port=url.port or 6379, db=int(url.path.strip("/") or 0), **options)
 
 
 def primary(client):
-    """Return the endpoint of the one server that takes writes, as the client has learned it."""
+    """Return "address:port" of the primary that the client currently uses."""
     pool = client.connection_pool
     address, port = getattr(pool, "master_address", None) or map(pool.connection_kwargs.get, ("host", "port"))
     return f"{address}:{port}"

@@ -1,4 +1,4 @@
-"""News, for every process through the database, and for browsers by Server-Sent Events."""
+"""Change notifications: LISTEN/NOTIFY between processes, and Server-Sent Events to browsers."""
 
 import asyncio
 import json
@@ -9,30 +9,33 @@ import psycopg
 
 class Live:
     def __init__(self, database, server, report):
-        """`server` is that of the cache; `report()` is what every browser is told each second."""
+        """`server` is the CacheServer. `report()` returns the statistics that are sent to browsers every second."""
         self._database, self._server, self._report = database, server, report
-        self._browsers = {}  # what wakes a browser: its user
+        self._browsers = {}  # {asyncio.Event that wakes a stream: user ID}
 
     async def announce(self, event, values):
-        """Tell all processes of a change. It is made, whatever becomes of this. Addresses are not for who listens."""
+        """Notify all processes of a committed change, ignoring failures. Email addresses are omitted."""
         with suppress(psycopg.OperationalError):
-            told = {name: values[name] for name in values if name != "email"}
-            await self._database.notify([event, told, bool(self._server.away)])
+            public_values = {name: values[name] for name in values if name != "email"}
+            await self._database.notify([event, public_values, bool(self._server.away)])
 
     async def listen(self):
-        """Pass news on for as long as the connection lives. What was sent before it is lost, so everybody looks."""
+        """Forward notifications until the connection fails.
+
+        Notifications sent while disconnected are lost, so all browsers reload on connect.
+        """
         with suppress(psycopg.OperationalError):
             async for event, values, missed in self._database.notifications():
-                # who has no cache could not drop anything for those who have
+                # If the sender could not reach the cache, invalidate on its behalf.
                 await self._server.drop(event, values, now=missed and not self._server.away)
                 for changed, user in self._browsers.items():
                     if not event or user in values.values():
                         changed.set()
 
     async def events(self, user):
-        """Yield `changed` when there is something new for this user, and a `report` every second."""
+        """Yield a `changed` event when this user's data changes, and a `report` event every second."""
         changed = asyncio.Event()
-        changed.set()  # everybody begins with a look
+        changed.set()  # make the browser load its initial state
         self._browsers[changed] = user
         try:
             while True:

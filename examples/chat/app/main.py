@@ -1,4 +1,4 @@
-"""The application: `uvicorn app.main:app`, started in the folder of its `.env`."""
+"""Entry point. Run `uvicorn app.main:app` in the directory that contains `.env`."""
 
 import asyncio
 from contextlib import asynccontextmanager
@@ -46,7 +46,7 @@ async def _repeat(step, pause):
     while True:
         try:
             await step()
-        except Exception as error:  # the next time it may go well
+        except Exception as error:  # retry in the next iteration
             log.warning("%s: %s", step.__qualname__, type(error).__name__)
         await asyncio.sleep(pause())
 
@@ -58,10 +58,10 @@ app.mount("/", StaticFiles(directory=Path(__file__).with_name("page"), html=True
 
 @app.exception_handler(psycopg.OperationalError)
 async def _no_database(_request, _error):
-    return JSONResponse({"detail": "The database does not answer. Try again."}, 503, {"Retry-After": "1"})
+    return JSONResponse({"detail": "The database is unavailable. Try again."}, 503, {"Retry-After": "1"})
 
 
 @app.exception_handler(RequestValidationError)
 async def _refused(_request, error):
-    """Say what is wrong and where, without the input, which need not even be text."""
+    """Report the location and cause of each error. The input is omitted because it may not be valid text."""
     return JSONResponse({"detail": [{"where": each["loc"], "what": each["msg"]} for each in error.errors()]}, 422)

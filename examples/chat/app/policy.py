@@ -1,16 +1,16 @@
-"""What is cached under which key, for how long, and what drops it: the `cache_families` of the inventory."""
+"""The cache policy generated from `cache_families`: key patterns, TTLs and invalidation rules."""
 
 import json
 import random
 import re
 
-# A placeholder, {user_id}, or one that stands in braces in the key too, {<user_id>}: the hash tag of a cluster.
+# Matches {user_id}, and {<user_id>}, which keeps its braces in the key as a Redis Cluster hash tag.
 PLACEHOLDER = re.compile(r"\{<?([a-z][a-z0-9_]*)>?\}")
 
 
 class Policy:
     def __init__(self, path, pages):
-        """`pages` are {placeholder: value}, one for each page of a list that the application caches."""
+        """`path` is the policy file or None. `pages` has one {placeholder: value} for each cached page of a list."""
         self.families = json.loads(path.read_text(encoding="utf-8"))["families"] if path else {}
         self.pages, self.ttls = pages, [spec["ttl"] for spec in self.families.values()] or [3600]
 
@@ -18,12 +18,12 @@ class Policy:
         return _filled(self.families[family]["key"], values)
 
     def milliseconds(self, family, share=1.0):
-        """Return how long a key lives: shorter by a random part of its jitter, so that not all end at once."""
+        """Return `fraction` of the family's TTL in ms, reduced by random jitter so that keys do not expire together."""
         spec = self.families[family]
         return max(1000, int(spec["ttl"] * 1000 * share * (1 - random.random() * spec["jitter"] / 100)))
 
     def dropped_by(self, event, values):
-        """Return (keys, globs) that an event drops. A rule without its argument is left out, never made wider."""
+        """Return the (keys, glob patterns) that an event invalidates. Rules with a missing argument are skipped."""
         keys, globs = set(), set()
         quoted = {name: re.sub(r"[*?\[\]\\]", r"\\\g<0>", str(value)) for name, value in values.items()}
         for spec in self.families.values():
@@ -35,7 +35,7 @@ class Policy:
         return keys, globs
 
     def _known(self, key, rule, values):
-        """Name the keys of a rule, [] where only SCAN finds them: it looks at every key, which no message may cost."""
+        """Expand a rule to exact keys, which avoids a SCAN for each message. Return [] if the rule requires SCAN."""
         stem, star, rest = rule.partition("*")
         tail = ":".join(key.split(":")[stem.count(":") :]) if star else ""
         if rest or (star and not (stem.endswith(":") and self.pages[0].keys() >= {*PLACEHOLDER.findall(tail)})):

@@ -1,4 +1,4 @@
-"""What goes with each request: who is asking, and a header that says where the answer came from."""
+"""Per-request helpers: authentication, and the Server-Timing header that names the data source."""
 
 import hashlib
 import hmac
@@ -13,14 +13,14 @@ _response = ContextVar("response", default=None)
 
 
 def token(key, user):
-    """Return a signed number, which is given out at registration. Put the sign-in of your platform in this place."""
+    """Return the signed user ID that is issued at registration. Replace this with your own authentication."""
     return f"{user}.{hmac.new(key.encode(), str(user).encode(), hashlib.sha256).hexdigest()}"
 
 
-async def _signed_in(request: Request, given: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
-    user = given.credentials.partition(".")[0]
-    if not hmac.compare_digest(given.credentials.encode(), token(request.app.state.session_key, user).encode()):
-        raise HTTPException(401, "This token was not given out here.")
+async def _signed_in(request: Request, bearer: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
+    user = bearer.credentials.partition(".")[0]
+    if not hmac.compare_digest(bearer.credentials.encode(), token(request.app.state.session_key, user).encode()):
+        raise HTTPException(401, "Invalid token.")
     return int(user)
 
 
@@ -32,7 +32,7 @@ async def noted(response: Response):
 
 
 def note(source, family, began):
-    """Say that `cache` or `database` has answered for a family of keys, as the tools of browsers show it."""
+    """Add a Server-Timing entry for a read from `cache` or `database`. Browser developer tools display it."""
     if _response.get():
         spent = (time.perf_counter() - began) * 1000
         _response.get().headers.append("Server-Timing", f'{source};desc="{family}";dur={spent:.1f}')

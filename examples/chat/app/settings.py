@@ -1,4 +1,4 @@
-"""What the application is told: the `.env` that playbooks/app_env.yml writes, and nothing else."""
+"""Application settings. The only source is the `.env` file that playbooks/app_env.yml writes."""
 
 from pathlib import Path
 
@@ -7,7 +7,7 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 
 
 class Settings(BaseSettings):
-    """`docs/app-env.md` has what each key means. A secret is in no text that this class makes, nor in its errors."""
+    """See docs/app-env.md for the keys. Secrets are hidden in repr() and in validation errors."""
 
     model_config = SettingsConfigDict(env_file=".env", extra="ignore", hide_input_in_errors=True)
     database_url: SecretStr
@@ -33,6 +33,6 @@ class Settings(BaseSettings):
 
 
 def endpoints(text):
-    """Return [(address, port)] of `192.0.2.1:6379,[2001:db8::1]:6379`."""
-    ends = [each.rsplit(":", 1) for each in text.split(",")]
-    return [(address.strip("[]"), int(port)) for address, port in ends]
+    """Parse `192.0.2.1:6379,[2001:db8::1]:6379` into [(address, port)]."""
+    pairs = [each.rsplit(":", 1) for each in text.split(",")]
+    return [(address.strip("[]"), int(port)) for address, port in pairs]

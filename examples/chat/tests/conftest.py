@@ -1,4 +1,4 @@
-"""What the tests share: the servers, and the `.env` that playbooks/app_env.yml writes for them."""
+"""Shared fixtures: local servers, and the `.env` file that playbooks/app_env.yml writes for them."""
 
 import os
 import shutil
@@ -30,7 +30,7 @@ def ports():
 
 @pytest.fixture(scope="session")
 def env(folder, ports):
-    """The real file. The check takes no loopback address for hosts that reach each other, so they get theirs here."""
+    """Return the generated `.env`. Validation rejects loopback addresses, so they are substituted afterwards."""
     hosts = {f"cache{n}": {"ansible_host": f"192.0.2.{n}", "redis_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     cache = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_password": PASSWORD}
     cache |= {"redis_port": ports["redis"], "redis_sentinel_port": ports["sentinel"]}
@@ -84,7 +84,7 @@ class Caches:
     def start(self):
         for server in self.servers.values():
             server.start()
-        # a Sentinel looks for replicas every ten seconds: they have to be there when it does so first
+        # Sentinel discovers replicas every ten seconds. Attach them before its first poll.
         first = self.servers[ADDRESSES[0]].client
         wait(lambda: first.info("replication")["connected_slaves"] == 2, "the replicas")
         for sentinel in self.sentinels:
@@ -93,29 +93,29 @@ class Caches:
             wait(lambda at=sentinel.client: knows_all(at.sentinel_master("cache")), "the Sentinels")
 
     def whole(self):
-        """Whether the others follow the primary; a test before may have made the Sentinels doubt or replace it."""
+        """Return whether the Sentinels agree on a primary that has both replicas. Earlier tests may cause failovers."""
         seen = [sentinel.client.sentinel_master("cache") for sentinel in self.sentinels]
         agreed = len({each["ip"] for each in seen}) == 1 and all(each["flags"] == "master" for each in seen)
         state = self.primary().client.info("replication")
         return agreed and state["role"] == "master" and state["connected_slaves"] == 2
 
     def primary(self):
-        """Return the server that the Sentinels take for the primary."""
+        """Return the primary according to the first Sentinel."""
         return self.servers[self.sentinels[0].client.sentinel_get_master_addr_by_name("cache")[0].decode()]
 
 
 @pytest.fixture(scope="session")
 def caches(folder, ports):
-    made = Caches(folder, ports)
-    made.start()
-    yield made
-    for program in [*made.sentinels, *made.servers.values()]:
+    deployment = Caches(folder, ports)
+    deployment.start()
+    yield deployment
+    for program in [*deployment.sentinels, *deployment.servers.values()]:
         program.stop(signal.SIGKILL)
 
 
 @pytest.fixture(scope="session")
 def url(request):
-    """Where the application answers: one that runs on hosts (CHAT_URL), or else one that is started here."""
+    """Return CHAT_URL if it is set, or else the URL of a locally started application."""
     yield os.environ.get("CHAT_URL") or request.getfixturevalue("started")
 
 

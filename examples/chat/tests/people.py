@@ -1,4 +1,4 @@
-"""Users of the application, and a load of them that knows what each answer may be."""
+"""Simulated chat users, and a load generator that checks every response against a model."""
 
 import asyncio
 import contextlib
@@ -13,7 +13,7 @@ RUN = random.randrange(10**9)
 
 
 class Person:
-    """A user who is registered; `ask` returns what the application answers."""
+    """A registered user."""
 
     def __init__(self, client, state):
         self.client, self.id, self.name = client, state["user_id"], state["username"]
@@ -27,7 +27,7 @@ class Person:
         return cls(client, answer.json())
 
     async def ask(self, method, path, **options):
-        """Return what the application answers; while its database is away it asks to be asked again."""
+        """Send a request and return the decoded JSON body. Retry while the application responds with 503."""
         for _each in range(20):
             answer = await self.client.request(method, path, headers=self.headers, **options)
             if answer.status_code != 503:
@@ -41,16 +41,16 @@ class Person:
 
 
 class Hosts(httpx.AsyncBaseTransport):
-    """Requests go to these hosts by turns; one whose connection is refused or cut off goes to the next."""
+    """Round-robin load balancer. A request moves to the next host if its connection is refused or reset."""
 
     def __init__(self, urls):
         self.ends, self.tries = itertools.cycle(map(httpx.URL, urls)), len(urls)
         self.transport = httpx.AsyncHTTPTransport(limits=httpx.Limits(max_connections=200))
 
     async def handle_async_request(self, request):
-        for end in itertools.islice(self.ends, self.tries - 1):
+        for endpoint in itertools.islice(self.ends, self.tries - 1):
             with contextlib.suppress(httpx.NetworkError, httpx.RemoteProtocolError):
-                return await self._sent(request, end)
+                return await self._sent(request, endpoint)
         return await self._sent(request, next(self.ends))
 
     async def _sent(self, request, end):
@@ -66,25 +66,25 @@ def client_of(*urls):
 
 
 class Pair:
-    """A conversation with one writer, and readers who check what they see.
+    """A conversation with one writer, and readers that check for stale data.
 
-    `states` are all states in their order, as ([(sender, body), the newest first], [unread messages of each user]). The
-    write that leads to the last one may be under way. An answer has to be a state that was the present one at some
-    moment while it was asked for: none from before the last write that was done by then.
+    `states` is the history, as ([(sender, body), newest first], (unread count of each user)). The write that produces
+    the last state may still be in progress. A response must match a state that was current at some time during the
+    request.
     """
 
     def __init__(self, users):
         self.users, self.ids = users, []
         self.states, self.done = [([], (0, 0))], 0
-        self.reads, self.writes = [], []  # when they were answered
+        self.reads, self.writes = [], []  # completion times, from time.monotonic()
 
     async def write(self):
         (messages, unread), me = self.states[-1], random.randrange(2)
         sender, other = self.users[me], self.users[1 - me]
         path = f"{sender.with_(other)}/messages"
         body = f"{next(NUMBERS)}" + " and more" * random.choice((0, 0, 200))
-        own = [index for index, (who, _body) in enumerate(messages[:10]) if who == sender.id]
-        kind = random.choice(("send", "send", "send", "read", "edit", "delete")) if own else "send"
+        own_indexes = [index for index, (author, _text) in enumerate(messages[:10]) if author == sender.id]
+        kind = random.choice(("send", "send", "send", "read", "edit", "delete")) if own_indexes else "send"
         if kind == "send":
             self.states.append(([(sender.id, body), *messages], _with(unread, 1 - me, unread[1 - me] + 1)))
             self.ids.insert(0, (await sender.ask("POST", path, json={"body": body}))["message_id"])
@@ -92,13 +92,13 @@ class Pair:
             self.states.append((messages, _with(unread, me, 0)))
             await sender.ask("POST", f"{sender.with_(other)}/read")
         else:
-            index = random.choice(own)
+            index = random.choice(own_indexes)
             before, after = messages[:index], messages[index + 1 :]
             if kind == "edit":
                 self.states.append(([*before, (sender.id, body), *after], unread))
                 await sender.ask("PATCH", f"{path}/{self.ids[index]}", json={"body": body})
             else:
-                newer = sum(who == sender.id for who, _body in before)
+                newer = sum(author == sender.id for author, _text in before)
                 left = unread[1 - me] - (newer < unread[1 - me])
                 self.states.append(([*before, *after], _with(unread, 1 - me, left)))
                 await sender.ask("DELETE", f"{path}/{self.ids.pop(index)}")
@@ -111,16 +111,16 @@ class Pair:
         first = self.done
         if random.random() < 0.5:
             found = await user.ask("GET", f"{user.with_(other)}/messages")
-            shown = [(each["sender_id"], each["body"]) for each in found]
+            actual = [(each["sender_id"], each["body"]) for each in found]
             possible = [messages[:20] for messages, _unread in self.states[first:]]
         else:
-            shown = (await user.ask("GET", "/unread-count"))["unread"]
+            actual = (await user.ask("GET", "/unread-count"))["unread"]
             possible = [unread[me] for _messages, unread in self.states[first:]]
-        assert shown in possible, f"{user.name} sees {str(shown)[:300]}, which is none of {str(possible)[:600]}"
+        assert actual in possible, f"{user.name} sees {str(actual)[:300]}, which is none of {str(possible)[:600]}"
         self.reads.append(time.monotonic())
 
     async def lost(self):
-        """Return the messages that are in the last state and not in the conversation, all of which is read."""
+        """Read the whole conversation, and return the messages of the last state that are missing from it."""
         [user, other], found = self.users, []
         while page := await user.ask("GET", f"{user.with_(other)}/messages?limit=100&offset={len(found)}"):
             found += [(each["sender_id"], each["body"]) for each in page]
@@ -133,9 +133,9 @@ def _with(pair, index, value):
 
 @contextlib.asynccontextmanager
 async def load(client, pairs=8, readers=2, pause=0.0):
-    """Have so many pairs write and read meanwhile; a wrong answer fails the test. Yields the pairs.
+    """Run concurrent writers and readers, and yield the Pair objects. An incorrect response fails the test.
 
-    Each of them takes a pause of about so many seconds before every question.
+    Each task waits `pause` seconds on average before every request.
     """
     users = [await Person.register(client) for _each in range(2 * pairs)]
     all_pairs = [Pair(users[index : index + 2]) for index in range(0, len(users), 2)]
@@ -143,7 +143,7 @@ async def load(client, pairs=8, readers=2, pause=0.0):
 
     async def repeat(step):
         while True:
-            # by chance, else all who have waited for the same would pause at once
+            # Randomize the pause, so that tasks that were blocked together do not stay synchronized.
             await asyncio.sleep(random.uniform(0, 2) * pause)
             if ending.is_set():
                 return
@@ -157,13 +157,13 @@ async def load(client, pairs=8, readers=2, pause=0.0):
             yield all_pairs
         finally:
             ending.set()
-    for pair in all_pairs:  # and at rest nothing is left behind
+    for pair in all_pairs:  # no stale data may remain after the load has stopped
         for _each in range(4):
             await pair.read()
 
 
 async def until(condition, seconds=120):
-    """Wait for a condition, which may be a coroutine, while the others go on."""
+    """Poll a function or coroutine function until it returns a true value, without blocking the event loop."""
     async with asyncio.timeout(seconds):
         while True:
             found = condition()

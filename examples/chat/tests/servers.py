@@ -1,6 +1,6 @@
-"""Real servers on loopback for the tests: PostgreSQL, Redis with its Sentinels, and the application itself.
+"""Real servers on loopback for the tests: PostgreSQL, Redis, Sentinel and the application.
 
-Each stands in a folder of its own with a free port, and ends with the tests. What is waited for is a condition.
+Each has its own directory and a free port, and is stopped when the tests finish.
 """
 
 import json
@@ -23,10 +23,10 @@ CHAT = Path(__file__).resolve().parents[1]
 PATIENCE = 60
 
 
-def wait(condition, what, seconds=PATIENCE):
-    """Return what `condition` returns as soon as that is true; an exception is a no."""
-    until, last = time.monotonic() + seconds, None
-    while time.monotonic() < until:
+def wait(condition, description, seconds=PATIENCE):
+    """Poll `condition` and return its first true result. Connection and server errors count as false."""
+    deadline, last = time.monotonic() + seconds, None
+    while time.monotonic() < deadline:
         try:
             found = condition()
             if found:
@@ -34,11 +34,11 @@ def wait(condition, what, seconds=PATIENCE):
         except (OSError, redis.RedisError, psycopg.Error, httpx.HTTPError) as error:
             last = error
         time.sleep(0.02)
-    raise AssertionError(f"{what}: not after {seconds} s ({last})")
+    raise AssertionError(f"Timed out after {seconds} s waiting for {description} (last error: {last})")
 
 
 def free_port(addresses=("127.0.0.1",)):
-    """Return a port that is free at all of these addresses."""
+    """Return a port that is free on all of these addresses."""
     while True:
         with socket.socket() as first:
             first.bind((addresses[0], 0))
@@ -53,7 +53,7 @@ def free_port(addresses=("127.0.0.1",)):
 
 
 class Program:
-    """A process that is started, killed and started again."""
+    """A process that can be started, stopped and restarted."""
 
     def __init__(self, command, folder, **options):
         self.command, self.folder, self.options, self.process = command, folder, options, None
@@ -73,7 +73,7 @@ class Program:
 
 
 class Redis(Program):
-    """One instance, or with `monitors` the Sentinel of an address."""
+    """A Redis server, or a Sentinel if `monitors` is the (address, port) of a primary."""
 
     def __init__(self, folder, address, port, password, primary=None, monitors=None, more=(), **client):
         folder.mkdir()
@@ -98,22 +98,22 @@ class Redis(Program):
         return self
 
     def save(self):
-        """Write a snapshot. It is refused while a replica gets one."""
+        """Write a snapshot. Retry, because SAVE fails while a snapshot for a replica is being written."""
         wait(self.client.save, f"a snapshot of {self.address}")
 
 
 class Postgres(Program):
-    """With the tables of the lab, which belong to the role of the application."""
+    """A PostgreSQL server with the chat tables, owned by the application's role."""
 
     def __init__(self, folder, port, password):
         # PostgreSQL refuses to run as root
-        own = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
+        run_as = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
         folder.mkdir()
-        if own:
+        if run_as:
             shutil.chown(folder, "postgres", "postgres")
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name), default=None)
         programs = programs or Path(shutil.which("initdb")).parent
-        quiet = {"cwd": folder, "check": True, "stdout": subprocess.DEVNULL, **own}
+        quiet = {"cwd": folder, "check": True, "stdout": subprocess.DEVNULL, **run_as}
         subprocess.run(
             [programs / "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "-N"], **quiet
         )
@@ -126,8 +126,8 @@ class Postgres(Program):
             "ssl": "on",
             "fsync": "off",
         }
-        words = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
-        super().__init__([programs / "postgres", "-D", "data", *words], folder, **own)
+        arguments = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
+        super().__init__([programs / "postgres", "-D", "data", *arguments], folder, **run_as)
         self.port, self.password = port, password
         (folder / "data/pg_hba.conf").write_text(
             "hostssl chat chat_app all scram-sha-256\nhost all postgres all trust\n"
@@ -140,8 +140,8 @@ class Postgres(Program):
             connection.execute((ROOT / "inventories/lab/chat.sql").read_text(encoding="utf-8"))
 
     def connect(self):
-        own = {"user": "chat_app", "password": self.password, "dbname": "chat"}
-        return psycopg.connect(host="127.0.0.1", port=self.port, **own, autocommit=True)
+        credentials = {"user": "chat_app", "password": self.password, "dbname": "chat"}
+        return psycopg.connect(host="127.0.0.1", port=self.port, **credentials, autocommit=True)
 
     def start(self):
         super().start()
@@ -150,7 +150,7 @@ class Postgres(Program):
 
 
 class Application(Program):
-    """Started as docs/application.md has it, in the folder of an .env."""
+    """The application, started as described in docs/application.md, with `env` as its `.env` file."""
 
     def __init__(self, folder, env):
         folder.mkdir()

@@ -1,4 +1,4 @@
-"""What the application answers is right, whatever becomes of the cache and the database meanwhile."""
+"""The application returns correct responses during cache and database failures."""
 
 import asyncio
 import contextlib
@@ -10,13 +10,13 @@ from servers import Application, free_port, wait
 
 
 def more_reads(pairs, number):
-    """Return a condition: each pair has read so often again."""
+    """Return a predicate that is true once each pair has completed `number` more reads."""
     wanted = [len(pair.reads) + number for pair in pairs]
     return lambda: all(len(pair.reads) >= least for pair, least in zip(pairs, wanted))
 
 
 def meanwhile(urls, *steps):
-    """Run these steps one after the other under load; each answer in between is held against the model."""
+    """Run the steps in order under load, checking every response against the model."""
 
     async def main():
         async with client_of(*urls) as client, load(client) as pairs:
@@ -45,7 +45,7 @@ def becomes(state):
 
 
 def done(action):
-    """Return a step that waits for something on a server, beside the load."""
+    """Return a step that runs a blocking action in a thread, so that the load continues."""
 
     async def step(_client):
         await asyncio.to_thread(action)
@@ -53,12 +53,12 @@ def done(action):
     return step
 
 
-def test_under_load_and_when_the_cache_is_emptied(url, caches):
+def test_responses_stay_correct_after_flushall(url, caches):
     meanwhile([url], done(lambda: caches.primary().client.flushall()), becomes("ok"))
 
 
-def test_when_the_primary_is_killed(url, caches, folder, env):
-    """The Sentinels make another one primary. What that did not hear of any more is dropped again, by each process."""
+def test_responses_stay_correct_after_primary_is_killed(url, caches, folder, env):
+    """After the Sentinel failover, each process replays the invalidations that the new primary missed."""
     killed, second = caches.primary(), Application(folder / "second", env).start()
 
     async def another_is_primary(client):
@@ -75,8 +75,8 @@ def test_when_the_primary_is_killed(url, caches, folder, env):
         second.stop()
 
 
-def test_when_all_of_redis_comes_back_with_old_data(url, caches):
-    """As after a loss of power: every server has a snapshot, from before much of what was written."""
+def test_responses_stay_correct_after_redis_restarts_from_old_snapshots(url, caches):
+    """Simulates a power failure: every server restarts from a snapshot that predates recent writes."""
     servers = caches.servers.values()
 
     def save():
@@ -97,7 +97,7 @@ def test_when_all_of_redis_comes_back_with_old_data(url, caches):
 
 @contextlib.contextmanager
 def two(folder, *envs):
-    """Have an application run for each .env; nothing is left of them."""
+    """Run one application process for each `.env` content, and stop them on exit."""
     programs = [Application(folder / f"{time.monotonic_ns()}", env).start() for env in envs]
     try:
         yield programs
@@ -108,15 +108,15 @@ def two(folder, *envs):
 
 
 async def met(reads, writes):
-    """Return somebody whose unread messages are in the cache, none, and somebody who can write to them."""
+    """Return (a user whose unread count of 0 is cached, a user who can write to them)."""
     await becomes("ok")(reads)
     reader, writer = await Person.register(reads), await Person.register(writes)
     assert await reader.ask("GET", "/unread-count") == {"unread": 0}
     return reader, writer
 
 
-def test_what_a_process_has_changed_that_stands_still(folder, env, caches, database):
-    """Redis comes back with what was there before the change, and who has made it can drop nothing."""
+def test_replays_invalidations_of_a_suspended_process(folder, env, caches, database):
+    """Redis restarts with data from before a write, while the process that made the write is suspended."""
     wait(caches.whole, "a primary with its replicas")
     servers = caches.servers.values()
 
@@ -142,8 +142,7 @@ def test_what_a_process_has_changed_that_stands_still(folder, env, caches, datab
         asyncio.run(main(*programs))
 
 
-def test_what_a_process_has_changed_that_does_not_reach_the_cache(folder, env, caches, database, ports):
-    """Another one does, and drops it for both."""
+def test_invalidates_for_a_process_that_cannot_reach_the_cache(folder, env, caches, database, ports):
 
     async def main(one, other):
         async with client_of(one.url) as reads, client_of(other.url) as writes:
@@ -159,8 +158,8 @@ def test_what_a_process_has_changed_that_does_not_reach_the_cache(folder, env, c
         asyncio.run(main(*programs))
 
 
-def test_without_a_cache_every_endpoint_answers(folder, env, database, ports):
-    """Also when it has never been there."""
+def test_all_endpoints_work_without_the_cache(folder, env, database, ports):
+    """The cache is unreachable from startup."""
     program = Application(folder / "alone", env.replace(f":{ports['sentinel']}", f":{free_port()}")).start()
 
     async def main():
@@ -193,14 +192,14 @@ def count_connections(database):
         return connection.execute(query).fetchone()[0]
 
 
-def test_when_the_database_is_stopped(url, database):
-    """The database decides: a 503 that says no more than that, and everything as before when it is back."""
+def test_returns_503_during_database_outage_and_recovers(url, database):
+    """The 503 response reveals no details of the failure."""
 
     async def main():
         async with client_of(url) as client:
             one, other = await Person.register(client), await Person.register(client)
             await one.ask("POST", f"{one.with_(other)}/messages", json={"body": "hello"})
-            # of all connections that were open none holds anybody up
+            # Grow the pool, so that it has many broken connections after the restart.
             await asyncio.gather(*[one.ask("GET", f"{one.with_(other)}/messages?limit=3") for _each in range(100)])
             database.stop(signal.SIGQUIT)
             database.start()
@@ -209,18 +208,18 @@ def test_when_the_database_is_stopped(url, database):
             answer = await client.get(f"{one.with_(other)}/messages?limit=3", headers=one.headers)
             assert answer.status_code == 200
             database.stop(signal.SIGQUIT)
-            asked = client.get("/health"), client.get("/unread-count", headers=one.headers)
-            answers = await asyncio.gather(*asked)
+            requests = client.get("/health"), client.get("/unread-count", headers=one.headers)
+            answers = await asyncio.gather(*requests)
             assert [answer.status_code for answer in answers] == [503, 503]
-            assert answers[1].json() == {"detail": "The database does not answer. Try again."}
+            assert answers[1].json() == {"detail": "The database is unavailable. Try again."}
             database.start()
             assert await other.ask("GET", "/unread-count") == {"unread": 1}
 
     asyncio.run(main())
 
 
-def test_what_cache_warm_writes_is_read(url, caches, database):
-    """Its query is that of docs/cache-warm.md; the value is the row as PostgreSQL writes it."""
+def test_reads_values_written_by_cache_warming(url, caches, database):
+    """Uses the query from docs/cache-warm.md, which stores the row as PostgreSQL formats it."""
 
     async def main():
         async with client_of(url) as client:

@@ -1,4 +1,4 @@
-"""The cache by itself, against a real server: races, leases, and what is dropped."""
+"""The cache layer against real Redis servers: races, leases and invalidation."""
 
 import asyncio
 import itertools
@@ -19,13 +19,13 @@ from app.presence import Presence
 from app.server import Server
 from app.settings import Settings
 
-# The application of other tests runs beside these, and drops what its users have changed: they have smaller numbers.
+# Use large IDs, so that invalidations by the application process of other tests do not affect these keys.
 ONE, OTHER, THIRD = 10**9 + 7, 10**9 + 42, 10**9 + 77
 
 
 @pytest.fixture
 def run(env, folder, caches, monkeypatch):
-    """Return a function that runs a test with some caches, each as another process would have it."""
+    """Return a function that runs a test with `number` Cache objects, each simulating a separate process."""
     monkeypatch.chdir(folder / "srv")
     (folder / "srv/.env").write_text(env, encoding="utf-8")
     wait(caches.whole, "a primary with its replicas")
@@ -33,12 +33,12 @@ def run(env, folder, caches, monkeypatch):
 
     def run(test, number=1):
         async def main():
-            made = [Cache(Server(settings, Policy(settings.cache_policy, PAGES))) for _each in range(number)]
-            for cache in made:
+            process_caches = [Cache(Server(settings, Policy(settings.cache_policy, PAGES))) for _each in range(number)]
+            for cache in process_caches:
                 await cache.server.look()
                 assert not cache.server.away
-            await test(*made)
-            for cache in made:
+            await test(*process_caches)
+            for cache in process_caches:
                 await cache.server.client.aclose()
 
         settings = Settings()
@@ -49,7 +49,7 @@ def run(env, folder, caches, monkeypatch):
 
 
 class Table:
-    """What stands in for a table: a value, how often it was read, and a reader who can be held up."""
+    """A fake table that counts its loads and can block a reader."""
 
     def __init__(self):
         self.value, self.loads, self.seen, self.gate = "old", 0, asyncio.Event(), asyncio.Event()
@@ -63,7 +63,7 @@ class Table:
 
 
 async def overtaken(one, other, drop):
-    """A reader has seen the old value when it is changed; what it writes afterwards must not stay."""
+    """Change a value while a reader is loading the old one, and assert that the old value is not cached."""
     table = Table()
     table.gate.clear()
     reading = asyncio.create_task(one.get("unread_count", table.load, user_id=ONE))
@@ -76,7 +76,7 @@ async def overtaken(one, other, drop):
     assert table.loads == 2
 
 
-def test_a_read_that_a_change_overtakes_leaves_nothing(run):
+def test_invalidation_during_load_leaves_no_stale_value(run):
     async def by_the_application(cache):
         async with cache.change("messages_read", user_id=ONE):
             pass
@@ -84,15 +84,15 @@ def test_a_read_that_a_change_overtakes_leaves_nothing(run):
     run(lambda one, other: overtaken(one, other, by_the_application), 2)
 
 
-def test_cache_invalidate_overtakes_a_read_as_well(run, caches, policy):
+def test_playbook_invalidation_during_load_leaves_no_stale_value(run, caches, policy):
     async def by_the_operator(_cache):
         assert invalidate_by_playbook(caches, policy, event="messages_read", user_id=ONE) == 1
 
     run(lambda one, other: overtaken(one, other, by_the_operator), 2)
 
 
-def test_a_server_that_holds_writes_is_not_read(run, caches):
-    """As in a planned switchover: what was changed meanwhile could not be dropped there."""
+def test_does_not_read_from_server_with_paused_writes(run, caches):
+    """During a planned switchover, invalidations cannot reach the old primary."""
     primary = caches.primary().client
 
     async def test(one, other):
@@ -109,8 +109,8 @@ def test_a_server_that_holds_writes_is_not_read(run, caches):
         primary.execute_command("CLIENT", "UNPAUSE")
 
 
-def test_a_server_that_started_anew_is_not_read_before_it_was_looked_at(run, caches):
-    """It has the data of its last snapshot, and a connection that has ended is replaced without a word."""
+def test_does_not_read_from_restarted_server_before_probing_it(run, caches):
+    """The server has the data of its last snapshot, and redis-py reconnects silently."""
     server = caches.primary()
 
     async def test(one, other):
@@ -126,14 +126,14 @@ def test_a_server_that_started_anew_is_not_read_before_it_was_looked_at(run, cac
     run(test, 2)
 
 
-def test_who_waits_for_others_drops_for_them(run):
-    """After a switchover one process may be back before another."""
+def test_invalidates_while_own_circuit_is_open(run):
+    """After a switchover, one process may resume using the cache before another."""
 
     async def test(one, other):
         table = Table()
         assert await one.get("unread_count", table.load, user_id=ONE) == "old"
         for info in other.server.info.values():
-            info["run_id"] = "of the former primary"
+            info["run_id"] = "previous-primary"
         await other.server.look()
         assert other.server.away
         async with other.change("messages_read", user_id=ONE):
@@ -143,24 +143,24 @@ def test_who_waits_for_others_drops_for_them(run):
     run(test, 2)
 
 
-async def look_all(some):
-    for cache in some:
+async def look_all(process_caches):
+    for cache in process_caches:
         await cache.server.look()
-    return not any(cache.server.away for cache in some)
+    return not any(cache.server.away for cache in process_caches)
 
 
 def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
     """This holds across processes, and again after a flush."""
     # On a busy machine, the production timeouts would send waiting readers to the database.
-    for timeout in ("app.cache.PATIENCE", "app.cache.LEASED", "app.connect.PATIENCE"):
+    for timeout in ("app.cache.LEASE_WAIT_SECONDS", "app.cache.LEASE_SECONDS", "app.connect.SOCKET_TIMEOUT"):
         monkeypatch.setattr(timeout, 60)
 
-    async def test(*some):
+    async def test(*process_caches):
         async def ask(user, table):
-            return await asyncio.gather(*[cache.get("unread_count", table.load, user_id=user) for cache in some * 8])
+            return await asyncio.gather(*[cache.get("unread_count", table.load, user_id=user) for cache in process_caches * 8])
 
-        await ask(OTHER, Table())  # opens their connections, which a slow machine may take too long for
-        await until(lambda: look_all(some))
+        await ask(OTHER, Table())  # open the connections first; this can time out on a slow machine
+        await until(lambda: look_all(process_caches))
         table = Table()
         for loads in (1, 2):
             assert await ask(ONE, table) == ["old"] * 24 and table.loads == loads
@@ -182,7 +182,7 @@ def test_failed_load_releases_its_lease(run, caches):
     run(test)
 
 
-def test_what_is_not_there_is_cached_for_a_shorter_time(run, caches):
+def test_caches_missing_rows_with_shorter_ttl(run, caches):
     async def test(cache):
         table = Table()
         for table.value, least, most in ((None, 162, 180), ("x" * 5000, 1620, 1800)):
@@ -197,16 +197,16 @@ def test_what_is_not_there_is_cached_for_a_shorter_time(run, caches):
     run(test)
 
 
-def test_rubbish_in_the_cache_is_loaded_anew(run, caches):
+def test_reloads_corrupt_values(run, caches):
     async def test(cache):
-        for rubbish in (b"x", b"{", b"\xff"):
-            caches.primary().client.set(f"unread_count:{ONE}", rubbish)
+        for corrupt in (b"x", b"{", b"\xff"):
+            caches.primary().client.set(f"unread_count:{ONE}", corrupt)
             assert await cache.get("unread_count", Table().load, user_id=ONE) == "old"
 
     run(test)
 
 
-def test_a_key_of_another_type_is_a_matter_of_that_key(run, caches):
+def test_wrong_key_type_does_not_open_the_circuit(run, caches):
     async def test(cache):
         caches.primary().client.set("online_users", "not a set")
         assert await Presence(cache.server).online() is None and not cache.server.away
@@ -214,13 +214,13 @@ def test_a_key_of_another_type_is_a_matter_of_that_key(run, caches):
     run(test)
 
 
-def test_values_are_json_and_large_ones_compressed():
+def test_encodes_json_and_compresses_large_values():
     large = {"body": "ö" * 5000}
     assert packed({"a": 1}) == b'{"a":1}' and len(packed(large)) < 200
     assert [unpacked(packed(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
 
 
-# -- the same event drops the same keys
+# -- The application and cache_invalidate.yml delete the same keys.
 
 EVENTS = {
     "user_updated": {"user_id": ONE, "username": "a*b", "email": "a?b@example.org"},
@@ -238,38 +238,38 @@ def policy(env, folder):
 
 
 def invalidate_by_playbook(caches, policy, **variables):
-    """Do what playbooks/cache_invalidate.yml does, with its own code; return how many keys were there."""
+    """Run the code behind playbooks/cache_invalidate.yml, and return the number of deleted keys."""
     request, errors = invalidation.request(variables, {"cache": policy})
     assert errors == []
     return sum(invalidate.drop(caches.primary().client, target)[0] for target in request["targets"])
 
 
 @pytest.mark.parametrize("event", EVENTS)
-def test_an_event_drops_the_same_keys_as_cache_invalidate(event, run, caches, policy, folder):
-    """Of all keys that the application can write for some users, and some that nobody means."""
+def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, folder):
+    """The test data has every key that the application can write for three users, and some unrelated keys."""
     client, families = caches.primary().client, policy["families"]
     assert {*EVENTS} == {*policy["events"]}
-    words = {
+    samples = {
         "user_id": (ONE, OTHER, THIRD),
         "user1": (ONE, OTHER, THIRD),
         "user2": (ONE, OTHER, THIRD),
         "message_id": (ONE, OTHER),
     }
-    words |= {"username": ("a*b", "aab", "ada"), "email": ("a?b@example.org", "aab@example.org", "[a]@example.org")}
-    own = Policy(folder / "srv/cache-policy.json", PAGES)
+    samples |= {"username": ("a*b", "aab", "ada"), "email": ("a?b@example.org", "aab@example.org", "[a]@example.org")}
+    app_policy = Policy(folder / "srv/cache-policy.json", PAGES)
     keys = {f"user_profile:{ONE}:other", f"somebody:{ONE}", f"conversation:{ONE}"}
     for family in families:
-        names = [name for name in words if f"{{{name}}}" in families[family]["key"]]
-        for values in itertools.product(*[words[name] for name in names]):
-            keys |= {own.key(family, {**page, **dict(zip(names, values))}) for page in PAGES}
+        names = [name for name in samples if f"{{{name}}}" in families[family]["key"]]
+        for values in itertools.product(*[samples[name] for name in names]):
+            keys |= {app_policy.key(family, {**page, **dict(zip(names, values))}) for page in PAGES}
 
-    def left(drop):
+    def find_remaining_keys(drop):
         client.mset(dict.fromkeys(keys, "1"))
         drop()
         return {key.decode() for key in client.scan_iter()}
 
-    by_operator = left(lambda: invalidate_by_playbook(caches, policy, event=event, **EVENTS[event]))
-    by_application = left(lambda: run_event(run, event))
+    by_operator = find_remaining_keys(lambda: invalidate_by_playbook(caches, policy, event=event, **EVENTS[event]))
+    by_application = find_remaining_keys(lambda: run_event(run, event))
     assert by_application == by_operator < keys
 
 

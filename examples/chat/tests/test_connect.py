@@ -1,4 +1,4 @@
-"""The other servers that an `.env` may name: one alone, by TLS and as a user of its own, or a cluster."""
+"""Deployments without Sentinel: a standalone server with mTLS and an ACL user, and a cluster."""
 
 import asyncio
 import json
@@ -23,12 +23,12 @@ def alone_by_tls(folder):
     make = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
     subprocess.run(f"{make} -keyout {folder}/key -out {folder}/ca".split(), check=True, stderr=subprocess.DEVNULL)
     port = free_port()
-    more = ["port 0", f"tls-port {port}", f"tls-cert-file {folder}/ca", f"tls-key-file {folder}/key"]
-    # what `redis_users` gives to an application: the commands that it needs, and no others
-    more += [f"tls-ca-cert-file {folder}/ca", "tls-auth-clients yes"]
-    more += [f'user chat on ~* &* -@all +@read +@write +@connection +eval +info "#{digest()}"']
-    shown = {"ssl_ca_certs": f"{folder}/ca", "ssl_certfile": f"{folder}/ca", "ssl_keyfile": f"{folder}/key"}
-    server = Redis(folder / "server", "127.0.0.1", port, PASSWORD, more=more, ssl=True, **shown)
+    directives = ["port 0", f"tls-port {port}", f"tls-cert-file {folder}/ca", f"tls-key-file {folder}/key"]
+    # The commands that `redis_users` grants to an application.
+    directives += [f"tls-ca-cert-file {folder}/ca", "tls-auth-clients yes"]
+    directives += [f'user chat on ~* &* -@all +@read +@write +@connection +eval +info "#{digest()}"']
+    certificates = {"ssl_ca_certs": f"{folder}/ca", "ssl_certfile": f"{folder}/ca", "ssl_keyfile": f"{folder}/key"}
+    server = Redis(folder / "server", "127.0.0.1", port, PASSWORD, more=directives, ssl=True, **certificates)
     env = {"REDIS_URL": f"rediss://127.0.0.1:{port}/0", "REDIS_USERNAME": "chat"}
     tls = {"REDIS_TLS_CA": f"{folder}/ca", "REDIS_TLS_CERT": f"{folder}/ca", "REDIS_TLS_KEY": f"{folder}/key"}
     return [server.start()], env | tls
@@ -56,10 +56,10 @@ def cluster(folder):
     return servers, {"REDIS_CLUSTER_NODES": f"127.0.0.1:{one.port}"}
 
 
-@pytest.mark.parametrize("made", [alone_by_tls, cluster])
-def test_the_cache_works(made, env, folder, tmp_path, monkeypatch):
-    servers, own = made(tmp_path)
-    values = {"DATABASE_URL": "x", "SESSION_KEY": PASSWORD, "REDIS_PASSWORD": PASSWORD, **own}
+@pytest.mark.parametrize("start_servers", [alone_by_tls, cluster])
+def test_caches_and_invalidates(start_servers, env, folder, tmp_path, monkeypatch):
+    servers, redis_env = start_servers(tmp_path)
+    values = {"DATABASE_URL": "x", "SESSION_KEY": PASSWORD, "REDIS_PASSWORD": PASSWORD, **redis_env}
     values["CACHE_POLICY"] = f"{folder}/srv/cache-policy.json"
     (tmp_path / ".env").write_text("".join(f"{key}={json.dumps(value)}\n" for key, value in values.items()))
     monkeypatch.chdir(tmp_path)
@@ -76,7 +76,7 @@ def test_the_cache_works(made, env, folder, tmp_path, monkeypatch):
             assert await cache.get_many("user_profile", users, load) == [*range(1, 30)]
         await presence.set(7, True)
         assert await presence.online() == [7] == await presence.online([6, 7])
-        # by their names, and by SCAN
+        # This event deletes both exact keys and keys found by SCAN.
         async with cache.change("user_deleted", user_id=7):
             pass
         assert (cache.hits["user_profile"], cache.misses["user_profile"]) == (29, 29)

@@ -1,4 +1,4 @@
-"""What is wrong is refused with the status that says so, and the answer tells nothing else."""
+"""Invalid requests get the correct HTTP status, and responses leak no information."""
 
 import asyncio
 
@@ -9,7 +9,7 @@ from people import Person, client_of
 
 @pytest.fixture(scope="module")
 def world(url):
-    """Three users, of whom the other two have a conversation."""
+    """Create three users and two messages. Return (IDs for path templates, the first user's headers)."""
 
     async def main():
         async with client_of(url) as client:
@@ -33,7 +33,7 @@ HUGE = 2**63
         ("POST", "/conversations/{one}/{other}/messages", {"json": {"body": "x"}}, 403),
         ("DELETE", "/conversations/{one}/{other}/messages/{theirs}", {}, 403),
         ("POST", "/conversations/{one}/{other}/read", {}, 403),
-        # whether they have one or not
+        # The status is the same if the conversation does not exist.
         ("GET", f"/conversations/{HUGE - 1}/{HUGE - 2}/messages", {}, 403),
         ("PATCH", MINE + "/{theirs}", {"json": {"body": "x"}}, 404),
         ("DELETE", MINE + "/{theirs}", {}, 404),
@@ -61,7 +61,7 @@ HUGE = 2**63
         ("GET", "/unread-count", {"headers": {"Authorization": "Basic x"}}, 401),
     ],
 )
-def test_wrong_input(method, path, options, status, url, world):
+def test_rejects_invalid_request(method, path, options, status, url, world):
     names, headers = world
     headers = {**headers, **options.pop("headers", {})}
     answer = httpx.request(method, url + path.format(**names), headers=headers, verify=False, **options)
@@ -69,11 +69,11 @@ def test_wrong_input(method, path, options, status, url, world):
     assert len(answer.text) < 400 and "secret" not in answer.text and "Traceback" not in answer.text
 
 
-def test_a_name_is_taken_once(url):
+def test_concurrent_registrations_create_one_user(url):
     async def main():
         async with client_of(url) as client:
             person = {"username": "one-of-many", "email": "many@example.org"}
-            # who asks before finds nobody, and finds them after
+            # A cached "not found" must be invalidated by the registration.
             somebody = await Person.register(client)
             paths = [("/users", {"username": "one-of-many"}), (f"/users/{somebody.id + 1}", {})]
             for path, params in paths:
@@ -85,8 +85,7 @@ def test_a_name_is_taken_once(url):
     asyncio.run(main())
 
 
-def test_no_secret_is_told(url, env, folder):
-    """Neither to who asks nor to the log."""
+def test_responses_and_log_contain_no_secrets(url, env, folder):
 
     async def main():
         async with client_of(url) as client:

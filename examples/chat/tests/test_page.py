@@ -1,4 +1,4 @@
-"""The page, in a real browser: two people register, one writes, and the other's unread count rises until they look."""
+"""The web page in a real browser: two users join, one writes, and the other sees and clears the unread count."""
 
 import re
 import shutil
@@ -22,14 +22,14 @@ def page():
         assert errors == []
 
 
-def test_two_people_chat(page, url):
+def test_two_users_exchange_messages(page, url):
     expect.set_options(timeout=30_000)
     page.goto(url)
     one, two = page.locator(".person").all()
     for person in (one, two):
         person.get_by_role("button", name="Join").click()
         expect(person.get_by_placeholder("Write a message")).to_be_visible()
-    # by keyboard alone; whom to write to is filled in
+    # Use only the keyboard. The recipient is prefilled.
     one.get_by_placeholder("Write a message").focus()
     for number, text in enumerate(("hello", "<b>are you there?</b>"), 1):
         page.keyboard.type(text)

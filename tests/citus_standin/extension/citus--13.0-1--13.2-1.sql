@@ -1,4 +1,4 @@
-/* What came with 13.1 and 13.2. */
+/* Objects added in Citus 13.1 and 13.2. */
 \echo Use "ALTER EXTENSION citus UPDATE" to load this file. \quit
 
 ALTER TABLE pg_catalog.pg_dist_node

@@ -1,6 +1,6 @@
 /*
- * The library of the stand-in for Citus: what SQL cannot do. The settings, the refusals at server start, the version that is
- * loaded, a background worker, and the statements on roles that have to reach the workers.
+ * The parts of the Citus stand-in that cannot be written in SQL: settings, startup checks, the loaded version, a background
+ * worker, and propagation of role statements to the workers.
  */
 #include "postgres.h"
 
@@ -28,8 +28,8 @@ PG_MODULE_MAGIC;
 #include "settings.h"
 
 #define IDLE_MILLISECONDS 200
-#define IDLE_ROUNDS 75			/* the transaction that made a job may not have ended yet */
-#define LOCKED_ROUNDS 100		/* longer than another worker stays that is idle */
+#define IDLE_ROUNDS 75			/* the transaction that created a job may not have committed yet */
+#define LOCKED_ROUNDS 100		/* longer than an idle worker holds the lock */
 
 void		_PG_init(void);
 PGDLLEXPORT void citus_standin_worker(Datum argument);
@@ -40,7 +40,7 @@ PG_FUNCTION_INFO_V1(citus_standin_wake);
 
 static ProcessUtility_hook_type next_utility = NULL;
 
-/* ---- what is loaded ---------------------------------------------------------------------------------------------- */
+/* ---- loaded version ---------------------------------------------------------------------------------------------- */
 
 Datum
 citus_standin_version(PG_FUNCTION_ARGS)
@@ -58,8 +58,8 @@ citus_standin_extension_version(PG_FUNCTION_ARGS)
 /* ---- background jobs --------------------------------------------------------------------------------------------- */
 
 /*
- * Start a worker for this database. A second one waits until the first goes, which may have looked for the last time before
- * the job was there.
+ * Start a worker for this database. A second worker waits for the first to exit, because the first may have made its last
+ * check before the new job was committed.
  */
 Datum
 citus_standin_wake(PG_FUNCTION_ARGS)
@@ -81,8 +81,8 @@ citus_standin_wake(PG_FUNCTION_ARGS)
 }
 
 /*
- * Take one step in a transaction of its own. Returns the milliseconds until the next, -1 when idle, -2 to go, -3 while another
- * worker has the jobs.
+ * Run one step in its own transaction. Returns the milliseconds until the next step, -1 when idle, -2 to exit, or -3 while
+ * another worker holds the job lock.
  */
 static int
 take_step(void)
@@ -135,7 +135,7 @@ citus_standin_worker(Datum argument)
 	}
 }
 
-/* ---- statements that do more than they say ----------------------------------------------------------------------- */
+/* ---- propagation of role statements ------------------------------------------------------------------------------ */
 
 static void
 run(const char *command)
@@ -197,7 +197,7 @@ utility(PlannedStmt *planned, const char *query, bool read_only_tree, ProcessUti
 
 /* ---- server start ------------------------------------------------------------------------------------------------ */
 
-/* Two-phase commit is off in a server as it comes, and Citus needs it. */
+/* Citus needs two-phase commit, which PostgreSQL disables by default. */
 static void
 allow_prepared_transactions(void)
 {

@@ -1,6 +1,6 @@
 /*
- * The citus.* settings by name, type, default, range and context. Nothing but SQL of the stand-in reads them: what matters
- * is that a server takes the names and values that the real one takes, and refuses the others.
+ * Defines the citus.* settings with their real types, defaults, ranges and contexts, so that the server accepts and rejects
+ * the same values as with Citus. Only the stand-in's SQL reads them.
  */
 #define WORD(word, number) {word, number, false}
 #define END {NULL, 0, false}
@@ -18,7 +18,7 @@ WORDS(executor, WORD("adaptive", 0), WORD("real-time", 1), WORD("task-tracker", 
 WORDS(log_levels, WORD("off", 0), WORD("debug5", 1), WORD("debug4", 2), WORD("debug3", 3), WORD("debug2", 4),
 	WORD("debug1", 5), WORD("log", 6), WORD("notice", 7), WORD("warning", 8), WORD("error", 9));
 
-/* What a connection between nodes may be told; user, password and the like are Citus' own. */
+/* Keywords allowed in citus.node_conninfo. Citus sets user, password and similar keywords itself. */
 static const char *const conninfo_keywords[] = {
 	"connect_timeout", "host", "keepalives", "keepalives_count", "keepalives_idle", "keepalives_interval", "krbsrvname",
 	"sslcert", "sslcompression", "sslcrl", "sslkey", "sslmode", "sslrootcert", "tcp_user_timeout", NULL};
@@ -63,7 +63,7 @@ check_node_conninfo(char **value, void **extra, GucSource source)
 	return true;
 }
 
-/* A line of settings.def defines one setting, with a variable that nobody reads. */
+/* Each line of settings.def defines one setting, backed by an unused variable. */
 #define MEANING "As in Citus; see tests/citus_standin."
 #define BOOL(name, value, context) \
 	{ static bool variable = value; \

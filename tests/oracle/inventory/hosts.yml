@@ -1,4 +1,4 @@
-# The judges: a real server of each supported major version that this machine can start.
+# One host for each supported major Redis version that the lab can run.
 all:
   vars:
     lab_network: oracle

@@ -1,4 +1,4 @@
-// Two people in one page, and what the cache does meanwhile. No build step, no library.
+// Two chat users and live cache statistics on one page. Plain JavaScript, with no build step.
 
 const $ = (selector, root = document) => root.querySelector(selector);
 const made = (tag, props = {}, ...children) => {
@@ -7,7 +7,7 @@ const made = (tag, props = {}, ...children) => {
   return node;
 };
 
-// -- asking, and noting who has answered
+// -- API requests and cache statistics
 
 const times = { cache: [], database: [] };
 
@@ -22,7 +22,7 @@ async function ask(method, path, token, body) {
   }
   const found = answer.status === 204 ? null : await answer.json().catch(() => ({}));
   if (answer.ok) return found;
-  const detail = typeof found.detail === "string" ? found.detail : "This cannot be sent.";
+  const detail = typeof found.detail === "string" ? found.detail : "Invalid input.";
   throw Object.assign(new Error(detail), { status: answer.status });
 }
 
@@ -50,7 +50,7 @@ function state(text, away) {
 }
 
 function report({ away, primary, families }) {
-  state(!away ? `Cache in use, primary ${primary.join(", ")}` : `Cache away, the database answers (${away})`, Boolean(away));
+  state(!away ? `Cache in use, primary ${primary.join(", ")}` : `Cache unavailable, reading from the database (${away})`, Boolean(away));
   const rows = Object.entries(families).map(([name, { hits, misses, hit_rate }]) => made("li", {},
     made("span", { textContent: name.replaceAll("_", " ") }),
     made("span", { className: "bar", style: `--part: ${hit_rate * 100}%`, title: `${hits} of ${hits + misses} keys` }),
@@ -58,7 +58,7 @@ function report({ away, primary, families }) {
   if (rows.length) $("#families").replaceChildren(...rows);
 }
 
-// -- a person
+// -- One user's chat panel
 
 class Person {
   constructor(section, index) {
@@ -90,7 +90,7 @@ class Person {
     $(".again", this.section).onclick = () => this.look();
     this.form = $("form", this.section);
     this.on(this.form, () => this.send());
-    // what is shown is read when its person comes to it
+    // Mark messages as read when the user interacts with the panel.
     this.section.addEventListener("focusin", () => this.read());
     this.section.addEventListener("pointerdown", () => this.read());
     for (const person of people) person.propose();
@@ -98,7 +98,7 @@ class Person {
     await this.online(true);
   }
 
-  // whom a newcomer writes to: the other person of this page
+  // Suggest the other user on this page as the first recipient.
   propose() {
     const other = people.find((person) => person !== this)?.user;
     if (this.form && other && !this.partner) this.form.to.value = other.username;
@@ -111,7 +111,7 @@ class Person {
       try {
         await action();
       } catch (error) {
-        $(".error", form).textContent = error.status ? error.message : "The application does not answer.";
+        $(".error", form).textContent = error.status ? error.message : "The application is not responding.";
       }
     };
   }
@@ -143,7 +143,7 @@ class Person {
     await this.ask("POST", this.path("read")).catch(() => {});
   }
 
-  // Have on the page what is true now.
+  // Reload the conversations, the unread count and the messages.
   async look() {
     try {
       const partners = await this.ask("GET", "/conversations");
@@ -184,7 +184,7 @@ class Person {
       const foot = made("small", {}, ...own, made("time", { textContent: time }));
       return made("li", { className: mine ? "mine" : "" }, message.body, foot);
     });
-    const hint = this.partner ? "No messages yet." : "Write to somebody. Their unread count rises until they look.";
+    const hint = this.partner ? "No messages yet." : "Send a message. It stays unread until the recipient clicks their panel.";
     list.replaceChildren(...(rows.length ? rows : [made("li", { className: "hint", textContent: hint })]));
     list.scrollTop = list.scrollHeight;
   }
@@ -200,7 +200,7 @@ class Person {
     return button;
   }
 
-  // Server-Sent Events by fetch, since EventSource sends no token but in the address, where logs have it.
+  // Read Server-Sent Events with fetch. EventSource could send the token only in the URL, which would be logged.
   async listen() {
     const user = this.user;
     while (this.user === user) {
@@ -218,9 +218,9 @@ class Person {
           }
         }
       } catch {
-        // it is tried again below
+        // Reconnect below.
       }
-      state("The application does not answer, trying again …", true);
+      state("The application is not responding. Reconnecting …", true);
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   }

@@ -1,12 +1,12 @@
-/* A stand-in for Citus, for tests: what a cluster answers to those who look after it. Rows stay on the coordinator. */
+/* A stand-in for the administrative interface of Citus, for tests. Rows stay on the coordinator. */
 \echo Use "CREATE EXTENSION citus" to load this file. \quit
 
 CREATE SCHEMA citus;
 CREATE SCHEMA citus_internal;
 GRANT USAGE ON SCHEMA citus, citus_internal TO PUBLIC;
 
--- What is known of the cluster.
--- Tables cannot be made in pg_catalog, but be moved there, which is where those of Citus are.
+-- Cluster metadata.
+-- Citus keeps these tables in pg_catalog. They cannot be created there, so they are created here and then moved.
 
 CREATE TYPE citus.distribution_type AS ENUM ('hash', 'range', 'append');
 CREATE TYPE citus.shard_transfer_mode AS ENUM ('auto', 'force_logical', 'block_writes');
@@ -46,7 +46,7 @@ CREATE TABLE citus.pg_dist_node (
 CREATE TABLE citus.pg_dist_local_group (groupid int PRIMARY KEY);
 INSERT INTO citus.pg_dist_local_group VALUES (0);
 CREATE TABLE citus.pg_dist_node_metadata (metadata jsonb NOT NULL);
--- Two nodes with one id are one data directory that was copied.
+-- Two nodes with the same server_id are the same server, or copies of one data directory.
 INSERT INTO citus.pg_dist_node_metadata VALUES (jsonb_build_object('server_id', gen_random_uuid()));
 CREATE TABLE citus.pg_dist_partition (
     logicalrelid regclass PRIMARY KEY,

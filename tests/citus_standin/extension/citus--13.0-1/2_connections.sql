@@ -6,7 +6,7 @@ AS 'MODULE_PATHNAME', 'citus_standin_version';
 CREATE FUNCTION citus_internal.loaded_version() RETURNS text LANGUAGE c STABLE STRICT
 AS 'MODULE_PATHNAME', 'citus_standin_extension_version';
 
--- The library in memory, the files of the package, and what ALTER EXTENSION made: only together they are one version.
+-- The loaded library, the control file and the installed extension must have the same version.
 CREATE FUNCTION citus_internal.check_versions() RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     loaded text := citus_internal.loaded_version();
@@ -39,7 +39,7 @@ CREATE FUNCTION citus_internal.dblink(text, text) RETURNS SETOF record LANGUAGE 
 AS '$libdir/dblink', 'dblink_record';
 REVOKE EXECUTE ON FUNCTION citus_internal.dblink(text, text) FROM PUBLIC;
 
--- Who asks, also below a function that runs as its owner.
+-- Return the calling role, even inside a SECURITY DEFINER function.
 CREATE FUNCTION citus_internal.who() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog
 AS $$ SELECT CASE current_setting('role') WHEN 'none' THEN session_user ELSE current_setting('role')::name END $$;
 
@@ -49,7 +49,7 @@ AS $$ SELECT pg_get_userbyid(extowner) FROM pg_extension WHERE extname = 'citus'
 CREATE FUNCTION citus_internal.quoted(value text) RETURNS text LANGUAGE sql IMMUTABLE SET search_path = pg_catalog
 AS $$ SELECT '''' || replace(replace(value, '\', '\\'), '''', '\''') || '''' $$;
 
--- Run a command on a node as a user. A connection is made for it, with what citus.node_conninfo says.
+-- Run a command on a node as the given user, over a new connection that uses citus.node_conninfo.
 CREATE FUNCTION citus_internal.remote(host text, port int, command text, username name) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 DECLARE
@@ -77,12 +77,12 @@ EXCEPTION WHEN sqlclient_unable_to_establish_sqlconnection THEN
     RAISE EXCEPTION USING ERRCODE = 'connection_failure', MESSAGE = format(
         'connection to the remote node %s@%s:%s failed with the following error: %s',
         username, host, port,
-        -- libpq says once more where
+        -- Remove the address that libpq repeats.
         regexp_replace(rtrim(reason, E'\n'), '^connection to server at .*, port \d+ failed: ', ''));
 END $$;
 REVOKE EXECUTE ON FUNCTION citus_internal.remote(text, int, text, name) FROM PUBLIC;
 
--- The node to itself, as citus.local_hostname says.
+-- Run a command over a connection to this node, through citus.local_hostname.
 CREATE FUNCTION citus_internal.self(command text, username name) RETURNS text LANGUAGE sql
 SECURITY DEFINER SET search_path = pg_catalog
 AS $$ SELECT citus_internal.remote(current_setting('citus.local_hostname'), current_setting('port')::int, command, username) $$;

@@ -1,4 +1,4 @@
--- What others may ask.
+-- Informational functions and views.
 
 CREATE FUNCTION citus_internal.local_group() RETURNS int LANGUAGE sql STABLE SET search_path = pg_catalog
 AS $$ SELECT groupid FROM pg_dist_local_group $$;

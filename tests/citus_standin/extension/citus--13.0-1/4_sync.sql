@@ -1,6 +1,6 @@
--- Metadata and roles on every node.
+-- Propagation of metadata and roles to all nodes.
 
--- All that a node of a group has to know. Tables go by name and columns, as their numbers differ from node to node.
+-- Return the metadata for a node of the given group. Tables are identified by name, because OIDs differ between nodes.
 CREATE FUNCTION citus_internal.metadata(target_group int) RETURNS jsonb LANGUAGE sql SET search_path = pg_catalog AS $$
     SELECT jsonb_build_object(
         'group', target_group,
@@ -34,7 +34,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Take over what the coordinator knows: the rows, and an empty table for each one there that this node has not.
+-- Replace this node's metadata with the coordinator's, and create an empty copy of each missing table.
 CREATE FUNCTION citus_internal.accept_metadata(told jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
@@ -91,7 +91,7 @@ SET search_path = pg_catalog AS $$
     WHERE citus_internal.local_group() = 0 AND groupid <> 0 AND isactive AND noderole = 'primary' ORDER BY nodeid
 $$;
 
--- After citus_update_node the others learn of it in the background; until then nothing else may change.
+-- citus_update_node syncs the other nodes in the background. Metadata changes are rejected until it has finished.
 CREATE FUNCTION citus_internal.check_synced() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     behind pg_dist_node := (SELECT n FROM citus_internal.other_nodes() n WHERE NOT metadatasynced LIMIT 1);
@@ -129,7 +129,7 @@ CREATE FUNCTION citus_internal.roles() RETURNS jsonb LANGUAGE sql SET search_pat
             FROM pg_auth_members a JOIN pg_authid g ON g.oid = a.roleid JOIN pg_authid m ON m.oid = a.member
             WHERE m.oid >= 16384))
     FROM pg_authid r LEFT JOIN pg_db_role_setting s ON s.setrole = r.oid AND s.setdatabase = 0
-    -- those that initdb made are on every node
+    -- Built-in roles already exist on every node.
     WHERE r.oid >= 16384
 $$;
 REVOKE EXECUTE ON FUNCTION citus_internal.roles() FROM PUBLIC;
@@ -165,7 +165,7 @@ SECURITY DEFINER SET search_path = pg_catalog AS $$
         format('SELECT citus_internal.accept_roles(%L)', citus_internal.roles()), citus_internal.owner())
 $$;
 
--- The library calls these two after a statement on roles.
+-- The library calls the next two functions after statements that change roles.
 CREATE FUNCTION citus_internal.sync_roles() RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
     IF current_setting('citus.enable_ddl_propagation')::boolean THEN

@@ -1,4 +1,4 @@
--- Nodes.
+-- Node management.
 
 CREATE FUNCTION pg_catalog.citus_set_coordinator_host(
     host text, port int DEFAULT current_setting('port')::int, node_role noderole DEFAULT 'primary',
@@ -121,7 +121,7 @@ BEGIN
     PERFORM citus_internal.check_not_needed(target);
     PERFORM citus_internal.check_synced();
     IF target.noderole = 'primary' THEN
-        -- an active node is told, and has to answer; one that is gone has to be disabled first
+        -- An active node must be reachable. A dead node must be disabled first.
         IF target.isactive THEN
             PERFORM citus_internal.remote(nodename, nodeport, 'SELECT 1', citus_internal.owner());
         END IF;
@@ -191,7 +191,7 @@ BEGIN
     IF NOT FOUND THEN
         RAISE EXCEPTION 'node % not found', node_id USING ERRCODE = 'no_data_found';
     END IF;
-    -- the background worker tells the others
+    -- The background worker syncs the other nodes.
     UPDATE pg_dist_node SET metadatasynced = false WHERE groupid <> 0 AND hasmetadata;
     PERFORM citus_internal.wake();
 END $$;

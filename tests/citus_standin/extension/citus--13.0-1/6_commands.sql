@@ -1,4 +1,4 @@
--- One command on many nodes.
+-- Running a command on several nodes.
 
 CREATE FUNCTION citus_internal.run_on(target pg_dist_node, command text, warn boolean, OUT success boolean, OUT result text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
@@ -39,7 +39,7 @@ BEGIN
     PERFORM citus_internal.check_versions();
     FOR target IN
         SELECT * FROM pg_dist_node n WHERE n.isactive AND n.noderole = 'primary'
-        -- a server that knows of no node runs it on itself
+        -- A server without registered nodes runs the command locally.
         UNION ALL SELECT (NULL::pg_dist_node).* WHERE NOT EXISTS (SELECT FROM pg_dist_node) ORDER BY nodeid
     LOOP
         nodeid := coalesce(target.nodeid, 0);
@@ -92,7 +92,7 @@ END $$;
 CREATE FUNCTION pg_catalog.recover_prepared_transactions() RETURNS int LANGUAGE sql AS $$ SELECT 0 $$;
 CREATE PROCEDURE pg_catalog.citus_cleanup_orphaned_resources() LANGUAGE sql AS $$ SELECT $$;
 
--- On places that need not be nodes.
+-- Run commands on arbitrary servers, which need not be registered nodes.
 CREATE FUNCTION pg_catalog.master_run_on_worker(
     worker_name text[], port int[], command text[], parallel boolean,
     OUT node_name text, OUT node_port int, OUT success boolean, OUT result text

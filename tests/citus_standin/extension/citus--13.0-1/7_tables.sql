@@ -1,4 +1,4 @@
--- Tables.
+-- Distributed, reference and local tables.
 
 CREATE FUNCTION citus_internal.check_table(target regclass) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
@@ -13,12 +13,12 @@ BEGIN
         RAISE EXCEPTION '% is not a regular, foreign or partitioned table', own.relname
             USING ERRCODE = 'wrong_object_type';
     ELSIF own.relkind <> 'f' THEN
-        -- who writes into the table is waited for
+        -- Wait for concurrent writers.
         EXECUTE format('LOCK TABLE %s IN EXCLUSIVE MODE', target);
     END IF;
 END $$;
 
--- The user's own connection to each node: one who may not connect cannot distribute.
+-- To distribute a table, the calling role must be able to connect to every node.
 CREATE FUNCTION citus_internal.check_user() RETURNS void LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog AS $$
     SELECT citus_internal.remote(n.nodename, n.nodeport, 'SELECT 1', citus_internal.who())
     FROM citus_internal.other_nodes() n
@@ -33,7 +33,7 @@ BEGIN
     END IF;
 END $$;
 
--- The groups that new shards go to; a cluster of nothing but this node begins with this node.
+-- Return the node groups that can take new shards. If no node is registered, register this one.
 CREATE FUNCTION citus_internal.groups_for_shards() RETURNS int[] LANGUAGE plpgsql
 SECURITY DEFINER SET search_path = pg_catalog AS $$
 DECLARE
@@ -192,7 +192,7 @@ BEGIN
     PERFORM citus_internal.sync();
 END $$;
 
--- A table of one shard: on every node ('t'), in a group of its own, or (0) on this node alone.
+-- Create a single-shard table: on every node (model 't'), in its own colocation group, or on this node only (colocation 0).
 CREATE FUNCTION citus_internal.make_single_shard(target regclass, model "char", colocation int DEFAULT 0) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 DECLARE

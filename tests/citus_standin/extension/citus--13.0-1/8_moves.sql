@@ -1,4 +1,4 @@
--- Moves of shards.
+-- Shard moves and rebalancing.
 
 CREATE FUNCTION pg_catalog.citus_shard_cost_1(shardid bigint) RETURNS float4 LANGUAGE sql IMMUTABLE AS $$ SELECT 1.0::float4 $$;
 CREATE FUNCTION pg_catalog.citus_shard_cost_by_disk_size(bigint) RETURNS float4 LANGUAGE sql IMMUTABLE
@@ -81,7 +81,7 @@ BEGIN
         RAISE EXCEPTION 'logical decoding requires wal_level >= logical'
             USING ERRCODE = 'object_not_in_prerequisite_state';
     END IF;
-    -- the target subscribes to the source
+    -- Simulate the target's subscription to the source.
     PERFORM citus_internal.remote(target.nodename, target.nodeport,
         format('SELECT citus_internal.reach_source(%L, %s)', source.nodename, source.nodeport), citus_internal.owner());
     PERFORM pg_sleep(0.2 + random() * 0.3);
@@ -114,7 +114,7 @@ BEGIN
     PERFORM citus_internal.sync();
 END $$;
 
--- The moves of one shard each of a group of tables: off the nodes that should have none, then to an even spread.
+-- Plan the moves for each colocation group: first drain nodes with shouldhaveshards = false, then balance shard counts.
 CREATE FUNCTION citus_internal.moves(
     drain_only boolean, OUT relation regclass, OUT shardid bigint, OUT source_group int, OUT target_group int
 ) RETURNS SETOF record LANGUAGE plpgsql SET search_path = pg_catalog AS $$
@@ -171,7 +171,7 @@ CREATE FUNCTION pg_catalog.get_rebalance_table_shards_plan(
         JOIN pg_dist_node t ON t.groupid = m.target_group AND t.noderole = 'primary'
         JOIN pg_dist_shard own ON own.shardid = m.shardid
         JOIN pg_dist_partition p ON p.logicalrelid = own.logicalrelid
-        -- a shard takes along those of the same range
+        -- Colocated shards move together.
         JOIN pg_dist_partition c ON c.colocationid = p.colocationid
         JOIN pg_dist_shard d ON d.logicalrelid = c.logicalrelid AND d.shardminvalue = own.shardminvalue
     WHERE citus_internal.check_versions() AND citus_internal.check_room() AND m.shardid <> ALL (excluded_shard_list)
@@ -213,8 +213,8 @@ BEGIN
     END IF;
 END $$;
 
--- Each move is a transaction of its own, so what was moved before an error stays moved. And the node is marked before
--- anything is checked: one whose drain failed gets no shards any more.
+-- Each move commits separately, so completed moves survive an error. The node is marked before any check, so it takes
+-- no new shards even if the drain fails.
 CREATE FUNCTION pg_catalog.citus_drain_node(
     nodename text, nodeport int, shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto',
     rebalance_strategy name DEFAULT NULL

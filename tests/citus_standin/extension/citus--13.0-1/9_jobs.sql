@@ -1,9 +1,9 @@
--- Jobs in the background, and who may call what.
+-- Background jobs and privileges.
 
 CREATE FUNCTION citus_internal.wake() RETURNS boolean LANGUAGE c VOLATILE STRICT SECURITY DEFINER
 AS 'MODULE_PATHNAME', 'citus_standin_wake';
 
--- A job that a restart of the server interrupted goes on when somebody looks.
+-- Resume a job that a server restart interrupted. The status functions call this.
 CREATE FUNCTION citus_internal.keep_going() RETURNS void LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog AS $$
     SELECT citus_internal.wake() WHERE EXISTS
         (SELECT FROM pg_dist_background_job WHERE state IN ('scheduled', 'running'))
@@ -22,7 +22,7 @@ CREATE FUNCTION citus_internal.end_job(job bigint) RETURNS void LANGUAGE sql SET
         (SELECT FROM pg_dist_background_task WHERE job_id = job AND status IN ('runnable', 'running'))
 $$;
 
--- Tell the nodes that are behind. One that does not answer is tried again, for ever.
+-- Sync the nodes with outdated metadata. Unreachable nodes are retried indefinitely.
 CREATE FUNCTION citus_internal.sync_late() RETURNS int LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     target pg_dist_node;
@@ -39,9 +39,9 @@ BEGIN
     RETURN pause;
 END $$;
 
--- Called again and again by the background worker, each time in a transaction of its own. A task is first marked as
--- running, then run; one that failed is tried again, for half an hour. Returns the milliseconds to wait; -1 when idle, -3 while
--- another worker has the jobs.
+-- The background worker calls this repeatedly, each time in a new transaction. One call marks a task as running, and the
+-- next runs it. A failed task is retried for half an hour. Returns the milliseconds to wait, -1 when idle, or -3 while
+-- another worker holds the job lock.
 CREATE FUNCTION citus_internal.background_step() RETURNS int LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     task pg_dist_background_task;
@@ -72,7 +72,7 @@ BEGIN
         PERFORM citus_internal.end_job(task.job_id);
         RETURN 0;
     END IF;
-    -- one after the other, as each waits for the one before it
+    -- Tasks run in order, because each depends on the previous one.
     SELECT * INTO task FROM pg_dist_background_task WHERE status = 'runnable' ORDER BY task_id LIMIT 1;
     IF NOT FOUND THEN
         RETURN -1;
@@ -227,7 +227,7 @@ BEGIN
     RETURN job;
 END $$;
 
--- What changes the cluster, or takes rows or roles from another node, is the superuser's; tables are their owners'.
+-- Only superusers may change the cluster, or import metadata and roles. Table owners may distribute their tables.
 
 DO $$
 DECLARE
@@ -247,7 +247,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- A move copies nothing here, so there are no bytes to tell of.
+-- Moves copy no data, so there is no progress to report.
 CREATE FUNCTION pg_catalog.get_rebalance_progress() RETURNS TABLE (
     sessionid int, table_name regclass, shardid bigint, shard_size bigint, sourcename text, sourceport int, targetname text,
     targetport int, progress bigint, source_shard_size bigint, target_shard_size bigint, operation_type text,
