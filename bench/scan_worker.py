@@ -1,0 +1,29 @@
+"""Run the cache report's key scan on a lab host, for bench/cache_report.py.
+
+Reads the job as one line of JSON from stdin; a second line stops the scan early. Prints the statistics as JSON.
+"""
+
+import json
+import os
+import select
+import sys
+import time
+
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.walk import Scan
+from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
+from ansible_collections.cistern.core.plugins.module_utils.redis import local_client
+
+job = json.loads(sys.stdin.readline())
+os.nice(10)
+client = local_client.connect(job["addresses"], job["port"], job["password"])
+scan = Scan(client, job["rate"])
+started = time.perf_counter()
+statistics = Tally(job["policy"], Families(job["policy"]))
+for page in scan.pages_of(client):
+    statistics.add(page)
+    if select.select([sys.stdin], [], [], 0)[0] and sys.stdin.readline():
+        break
+seconds = scan.seconds or time.perf_counter() - started
+result = {"keys": scan.keys, "seconds": seconds, "pages": scan.pages, "busy": scan.busy}
+print(json.dumps({**result, "processor": time.process_time()}))
