@@ -26,18 +26,18 @@ sys.path += [str(ROOT / "examples/chat/tests"), str(ROOT / "tests/support")]
 from inventory import host_vars_of  # noqa: E402 - needs sys.path
 from people import Person, client_of, until  # noqa: E402
 
-PORT, OTHER = 8000, 8001
+PORT, UNCACHED_PORT = 8000, 8001
 # Conversations per user, and messages per conversation.
 PARTNERS, MESSAGES = 20, 40
 BEGIN, END = "<!-- written by `python bench/application.py` -->\n", "<!-- end of what it writes -->"
 PATHS = ("/conversations", "/unread-count", "/conversations/{user}/{partner}/messages")
 # Start a copy of the running service on another port, with the cache disabled.
-WITHOUT = f"""
+START_UNCACHED = f"""
 set -e
 mkdir -p /srv/without && cp -a /srv/app/. /srv/without
 echo CACHE_ENABLED=false >> /srv/without/.env
 started=$(systemctl show --property ExecStart --value chat | sed 's/.*argv\\[\\]=//; s/ ;.*//')
-set -- $(echo "$started" | sed 's/--fd 3/--host 0.0.0.0 --port {OTHER}/')
+set -- $(echo "$started" | sed 's/--fd 3/--host 0.0.0.0 --port {UNCACHED_PORT}/')
 # Stop a copy left by an interrupted run.
 systemctl stop without 2> /dev/null || true
 systemd-run --quiet --collect --unit without --uid chat --working-directory /srv/without "$@"
@@ -45,7 +45,7 @@ systemd-run --quiet --collect --unit without --uid chat --working-directory /srv
 
 
 # Create the same rows as the application does for a new conversation.
-BEFRIEND = """
+CONVERSATIONS_SQL = """
 DO $$ DECLARE one bigint; other bigint; made bigint; BEGIN
   FOR one, other IN VALUES {pairs} LOOP
     INSERT INTO conversations DEFAULT VALUES RETURNING conversation_id INTO made;
@@ -69,42 +69,46 @@ class Host:
         subprocess.run([ROOT / "lab/podman", "exec", "--interactive", self.container, *command], check=True, **options)
 
 
-def befriend(people, database):
+def create_conversations(users, database):
     """Create PARTNERS conversations for each user."""
-    ids = [user_id.id for user_id in people]
-    pairs = [(user_id, ids[(index + offset) % len(ids)]) for index, user_id in enumerate(ids) for offset in range(1, PARTNERS // 2 + 1)]
-    text = BEFRIEND.format(pairs=", ".join(map(str, pairs)), messages=MESSAGES)
+    ids = [user_id.id for user_id in users]
+    pairs = [
+        (user_id, ids[(index + offset) % len(ids)])
+        for index, user_id in enumerate(ids)
+        for offset in range(1, PARTNERS // 2 + 1)
+    ]
+    text = CONVERSATIONS_SQL.format(pairs=", ".join(map(str, pairs)), messages=MESSAGES)
     database.run("runuser", "-u", "postgres", "--", "psql", "-qv", "ON_ERROR_STOP=1", "chat", input=text, text=True)
 
 
-async def ask_all(people, address, port, seconds, pause, found):
+async def generate_load(users, address, port, seconds, pause, latencies):
     """Send one request per user about every `pause` seconds, and append the latencies in ms to found[path].
 
     Requests are written directly to the socket, because an HTTP library takes longer than the application does.
     """
     deadline = time.monotonic() + seconds
 
-    async def look(index, user):
+    async def send_requests(index, user):
         await asyncio.sleep(random.random() * pause)
-        partner = people[(index + 1) % len(people)]
+        partner = users[(index + 1) % len(users)]
         reader, writer = await asyncio.open_connection(address, port)
         while time.monotonic() < deadline:
             path = random.choice(PATHS)
             request = f"GET {path.format(user=user.id, partner=partner.id)} HTTP/1.1\r\nHost: {address}\r\n"
             request += f"Authorization: {user.headers['Authorization']}\r\n\r\n"
-            began = time.perf_counter()
+            started = time.perf_counter()
             writer.write(request.encode())
             head = (await reader.readuntil(b"\r\n\r\n")).decode()
             await reader.readexactly(int(re.search(r"(?i)content-length: (\d+)", head)[1]))
-            found[path].append((time.perf_counter() - began) * 1000)
+            latencies[path].append((time.perf_counter() - started) * 1000)
             assert " 200 " in head.splitlines()[0], head
             await asyncio.sleep(random.uniform(0.5, 1.5) * pause)
         writer.close()
 
-    await asyncio.gather(*[look(index, user) for index, user in enumerate(people)])
+    await asyncio.gather(*[send_requests(index, user) for index, user in enumerate(users)])
 
 
-async def answers(url):
+async def is_ready(url):
     """Return whether /health responds with 200."""
     try:
         async with client_of(url) as client:
@@ -113,39 +117,48 @@ async def answers(url):
         return False
 
 
-async def measure(host, database, number, rounds, seconds, pauses):
+async def measure(host, database, user_count, rounds, seconds, pauses):
     """Return ({(pause, port, path): [latency in ms]}, cache hit ratio)."""
-    latencies = {key: [] for key in itertools.product(pauses, (PORT, OTHER), PATHS)}
-    await until(lambda: answers(f"http://{host.address}:{OTHER}"))
+    latencies = {key: [] for key in itertools.product(pauses, (PORT, UNCACHED_PORT), PATHS)}
+    await until(lambda: is_ready(f"http://{host.address}:{UNCACHED_PORT}"))
     async with client_of(f"http://{host.address}:{PORT}") as client:
-        people = [await Person.register(client) for _each in range(number)]
-        befriend(people, database)
+        users = [await Person.register(client) for _each in range(user_count)]
+        create_conversations(users, database)
         before = (await client.get("/cache/stats")).json()["families"]
-        for round_number, pause, port in itertools.product(range(rounds + 1), pauses, (PORT, OTHER)):
+        for round_number, pause, port in itertools.product(range(rounds + 1), pauses, (PORT, UNCACHED_PORT)):
             times = {path: latencies[pause, port, path] for path in PATHS}
             # The first round is discarded. It warms up caches, connections and query plans.
-            await ask_all(people, host.address, port, seconds, pause, times if round_number else {path: [] for path in PATHS})
+            await generate_load(
+                users, host.address, port, seconds, pause, times if round_number else {path: [] for path in PATHS}
+            )
         after = (await client.get("/cache/stats")).json()["families"]
     hits, misses = (
-        sum(after[name][counter] - before.get(name, {counter: 0})[counter] for name in after) for counter in ("hits", "misses")
+        sum(after[name][counter] - before.get(name, {counter: 0})[counter] for name in after)
+        for counter in ("hits", "misses")
     )
     return latencies, hits / (hits + misses)
 
 
-def table(found, rate, number, pauses):
+def format_table(latencies, rate, user_count, pauses):
     head = ["Endpoint", "Requests/s", "Median, cached", "Median, uncached", "Speedup", "p95, cached", "p95, uncached"]
     lines = ["| " + " | ".join(head) + " |", "|---|" + "---:|" * (len(head) - 1)]
     for pause, path in itertools.product(pauses, PATHS):
-        both = found[pause, PORT, path], found[pause, OTHER, path]
+        both = latencies[pause, PORT, path], latencies[pause, UNCACHED_PORT, path]
         cached, uncached = map(statistics.median, both)
         cached_p95, uncached_p95 = (statistics.quantiles(times, n=20)[-1] for times in both)
-        cells = [f"{cached:.1f} ms", f"{uncached:.1f} ms", f"{uncached / cached:.1f}", f"{cached_p95:.1f} ms", f"{uncached_p95:.1f} ms"]
-        name, request_rate = re.sub(r"{.*?}", "…", path), number / pause / len(PATHS)
+        cells = [
+            f"{cached:.1f} ms",
+            f"{uncached:.1f} ms",
+            f"{uncached / cached:.1f}",
+            f"{cached_p95:.1f} ms",
+            f"{uncached_p95:.1f} ms",
+        ]
+        name, request_rate = re.sub(r"{.*?}", "…", path), user_count / pause / len(PATHS)
         lines.append(f"| `{name}` | {request_rate:.0f} | {' | '.join(cells)} |")
     date = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d")
     lines += [
         "",
-        f"{number} users with {PARTNERS} conversations each; {sum(map(len, found.values()))} requests; "
+        f"{user_count} users with {PARTNERS} conversations each; {sum(map(len, latencies.values()))} requests; "
         f"cache hit ratio {rate:.0%}. Measured on {date}, with {os.cpu_count()} cores shared by all hosts and clients.",
     ]
     return "\n".join(lines) + "\n"
@@ -161,11 +174,11 @@ def main():
     args = parser.parse_args()
     host, database = Host(args.inventory, "app"), Host(args.inventory, "citus_coordinator")
     try:
-        host.run("sh", "-c", WITHOUT)
-        found = asyncio.run(measure(host, database, args.users, args.rounds, args.seconds, args.pauses))
+        host.run("sh", "-c", START_UNCACHED)
+        latencies = asyncio.run(measure(host, database, args.users, args.rounds, args.seconds, args.pauses))
     finally:
         host.run("sh", "-c", "systemctl stop without; rm -r /srv/without")
-    text = table(*found, args.users, args.pauses)
+    text = format_table(*latencies, args.users, args.pauses)
     print(text)
     page = ROOT / "docs/application.md"
     before, begin, rest = page.read_text(encoding="utf-8").partition(BEGIN)

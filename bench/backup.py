@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measure how much latency a Redis backup adds for a client of the primary.
 
-Creates three servers under Sentinel and an SFTP repository host. A client sends requests at a constant rate, alternately
+Creates three servers under Sentinel and an SFTP host. A client sends requests at a constant rate, alternately
 during a backup and for the same time without one. Values are rewritten before each backup to prevent deduplication.
 
 There are two CPU layouts. In the first, the primary's host has a dedicated core, as in production, and both the primary
@@ -25,29 +25,29 @@ import sys
 import time
 from pathlib import Path
 
-import contenders as field
+import contenders
 
-sys.path[:0] = [str(field.ROOT / "tests/support"), str(field.ROOT / "collections")]
+sys.path[:0] = [str(contenders.ROOT / "tests/support"), str(contenders.ROOT / "collections")]
 
 import backups  # noqa: E402 - needs sys.path
 import cache_report  # noqa: E402
 import instances  # noqa: E402
 from waiting import wait_for  # noqa: E402
 
-INVENTORY = field.INVENTORY / "backup.yml"
+INVENTORY = contenders.INVENTORY / "backup.yml"
 NETWORK, SUBNET = "bench-backup", "10.213.15"
-LAB = field.ROOT / "lab/podman"
+LAB = contenders.ROOT / "lab/podman"
 LAST_CORE = os.cpu_count() - 1
 EVERY_CORE = f"0-{LAST_CORE}"
 # {layout: (cores of the primary's host and the client, cores of all other hosts)}. LIMIT applies to the first.
-APART, SHARED = "dedicated core", "shared cores"
-CORES = {APART: (str(LAST_CORE), f"0-{LAST_CORE - 1}"), SHARED: (EVERY_CORE, EVERY_CORE)}
+DEDICATED, SHARED = "dedicated core", "shared cores"
+CORES = {DEDICATED: (str(LAST_CORE), f"0-{LAST_CORE - 1}"), SHARED: (EVERY_CORE, EVERY_CORE)}
 LIMIT = 0.05
 VALUE_BYTES = 100
-PAGE = field.ROOT / "docs/redis-backup.md"
+PAGE = contenders.ROOT / "docs/redis-backup.md"
 BEGIN, END = "<!-- written by bench/backup.py -->\n", "<!-- end of what bench/backup.py writes -->"
 # Create an SFTP-only account for the repository.
-STORE = """
+SFTP_SETUP = """
 id -u vault > /dev/null 2>&1 || useradd --home-dir /srv/vault --create-home --shell /usr/sbin/nologin vault
 install --mode 644 /home/ops/.ssh/authorized_keys /etc/ssh/vault_keys
 printf '%s\\n' 'Match User vault' 'AuthorizedKeysFile /etc/ssh/vault_keys' 'ForceCommand internal-sftp' \
@@ -56,11 +56,11 @@ systemctl reload ssh
 """
 
 
-def inventory():
+def build_inventory():
     lab_file = "{{ lookup('ansible.builtin.file', __lab_state ~ '/%s') }}"
     backup = {
         "repository": f"sftp:vault@{SUBNET}.21:/srv/vault/cache",
-        "password": field.PASSWORD,
+        "password": contenders.PASSWORD,
         "ssh_key": lab_file % "id_ed25519",
         "known_hosts": lab_file % "known_hosts",
         # The benchmark starts these jobs itself.
@@ -70,8 +70,8 @@ def inventory():
     settings = {
         "redis_deployment": "cache",
         "redis_mode": "sentinel",
-        "redis_password": field.PASSWORD,
-        "redis_sentinel_password": field.PASSWORD,
+        "redis_password": contenders.PASSWORD,
+        "redis_sentinel_password": contenders.PASSWORD,
         # Automatic snapshots would disturb some rounds and not others.
         "redis_group_config": {"maxmemory": "1gb", "save": ""},
         "redis_backup": backup,
@@ -84,19 +84,24 @@ def inventory():
     return {"all": {"vars": {"lab_network": NETWORK, "lab_subnet": f"{SUBNET}.0/24"}, "children": groups}}
 
 
-def hosts(verb):
-    command = [sys.executable, field.ROOT / "lab/hosts.py", verb, "-i", INVENTORY]
+def manage_hosts(operation):
+    command = [sys.executable, contenders.ROOT / "lab/hosts.py", operation, "-i", INVENTORY]
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
 
 def provision():
     """Create and provision the hosts, and return {name: Redis instance}."""
-    field.write_json(INVENTORY, inventory())
-    hosts("up")
-    subprocess.run([LAB, "exec", f"cistern-{NETWORK}-store1", "sh", "-ec", STORE], check=True)
-    playbook = [Path(sys.executable).with_name("ansible-playbook"), "-i", INVENTORY, field.ROOT / "playbooks/site.yml"]
-    field.STATE.mkdir(exist_ok=True)
-    with (field.STATE / "backup.log").open("wb") as log:
+    contenders.write_json(INVENTORY, build_inventory())
+    manage_hosts("up")
+    subprocess.run([LAB, "exec", f"cistern-{NETWORK}-store1", "sh", "-ec", SFTP_SETUP], check=True)
+    playbook = [
+        Path(sys.executable).with_name("ansible-playbook"),
+        "-i",
+        INVENTORY,
+        contenders.ROOT / "playbooks/site.yml",
+    ]
+    contenders.STATE.mkdir(exist_ok=True)
+    with (contenders.STATE / "backup.log").open("wb") as log:
         subprocess.run(playbook, check=True, stdout=log, stderr=subprocess.STDOUT)
     return instances.read(INVENTORY)
 
@@ -114,19 +119,19 @@ class Deployment:
         """Write new random values to `keys` keys, and wait for both replicas."""
         for first in range(0, keys, 20_000):
             numbers = range(first, min(first + 20_000, keys))
-            self.client.insert(b"".join(command("SET", number) for number in numbers))
+            self.client.insert(b"".join(build_command("SET", number) for number in numbers))
         assert self.primary.redis(socket_timeout=90).execute_command("WAIT", 2, 60000) == 2
 
-    def place(self, own, others):
+    def pin_cores(self, primary_cores, other_cores):
         """Pin the primary's host and the client to the cpuset `primary_cores`, and all other hosts to `other_cores`."""
         for name in [*(each.name for each in self.cache.values()), "store1"]:
-            cores = own if name == self.primary.name else others
+            cores = primary_cores if name == self.primary.name else other_cores
             update = [LAB, "update", "--cpuset-cpus", cores, f"cistern-{NETWORK}-{name}"]
             subprocess.run(update, check=True, stdout=subprocess.DEVNULL)
-        first, _, last = own.partition("-")
+        first, _, last = primary_cores.partition("-")
         os.sched_setaffinity(0, range(int(first), int(last or first) + 1))
 
-    def take(self, cores):
+    def start_backup(self, cores):
         """Start the backup unit on each host, and return a predicate that is true once all have finished."""
         start = ["systemctl", "start", f"{self.backups.unit}@take"]
         runs = [
@@ -141,43 +146,43 @@ class Deployment:
         facts = self.backups.facts()
         return facts["snapshots"][0]["bytes"], facts["verify"]["seconds"]
 
-    def ask(self, keys, rate, ended):
+    def request(self, keys, rate, is_done):
         """Send `rate` requests per second, 10% of them writes, until is_done(). Return the latencies in seconds.
 
         A request that is delayed by the previous one is timed from its scheduled start, to avoid coordinated omission.
         """
         latencies, scheduled, answered = [], time.perf_counter(), 0.0
-        while len(latencies) % 50 or not ended():
+        while len(latencies) % 50 or not is_done():
             scheduled += 1 / rate
-            request = command("GET" if len(latencies) % 10 else "SET", random.randrange(keys))
+            request = build_command("GET" if len(latencies) % 10 else "SET", random.randrange(keys))
             time.sleep(max(0.0, scheduled - time.perf_counter()))
-            begun = scheduled if scheduled < answered else time.perf_counter()
-            self.client.ask(request)
+            started = scheduled if scheduled < answered else time.perf_counter()
+            self.client.request(request)
             answered = time.perf_counter()
-            latencies.append(answered - begun)
+            latencies.append(answered - started)
         return latencies
 
 
-def command(verb, number):
+def build_command(operation, number):
     # Hex encoding makes the values about 50% compressible.
-    value = [random.randbytes(VALUE_BYTES // 2).hex()] if verb == "SET" else []
-    return cache_report.packed(verb, f"user_profile:{number}", *value)
+    value = [random.randbytes(VALUE_BYTES // 2).hex()] if operation == "SET" else []
+    return cache_report.encode_command(operation, f"user_profile:{number}", *value)
 
 
-def after(seconds):
+def make_timer(seconds):
     until = time.monotonic() + seconds
     return lambda: time.monotonic() > until
 
 
 @contextlib.contextmanager
-def preferred(deployment, cores):
+def cpu_layout(deployment, cores):
     """Apply a CPU layout, and give real-time priority to the client and to a primary with a dedicated core.
 
     CPU sleep states are disabled, because waking an idle core adds more latency than a backup does.
     """
     primary_cores, other_cores = CORES[cores]
-    deployment.place(primary_cores, other_cores)
-    cache_report.prefer(deployment.primary, "redis-server", 2 if cores == APART else 0)
+    deployment.pin_cores(primary_cores, other_cores)
+    cache_report.set_priority(deployment.primary, "redis-server", 2 if cores == DEDICATED else 0)
     with open("/dev/cpu_dma_latency", "wb", buffering=0) as latency:
         latency.write(bytes(4))
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))
@@ -185,56 +190,58 @@ def preferred(deployment, cores):
             yield other_cores
         finally:
             os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
-            cache_report.prefer(deployment.primary, "redis-server", 0)
+            cache_report.set_priority(deployment.primary, "redis-server", 0)
 
 
-def measure(deployment, keys, told, cores):
+def measure(deployment, keys, args, cores):
     """Return (latencies per round with a backup, latencies per round without, backup durations), in seconds."""
     latencies, durations, last_duration = {True: [], False: []}, [], 0
-    with preferred(deployment, cores) as others:
-        for number in range(told.rounds):
+    with cpu_layout(deployment, cores) as other_cores:
+        for number in range(args.rounds):
             deployment.fill(keys)
             for backed_up in (False, True) if number % 2 else (True, False):
                 time.sleep(1)
-                begun = time.monotonic()
-                is_done = deployment.take(others) if backed_up else after(last_duration)
-                latencies[backed_up].append(deployment.ask(keys, told.rate, is_done))
+                started = time.monotonic()
+                is_done = deployment.start_backup(other_cores) if backed_up else make_timer(last_duration)
+                latencies[backed_up].append(deployment.request(keys, args.rate, is_done))
                 if backed_up:
-                    last_duration = time.monotonic() - begun
+                    last_duration = time.monotonic() - started
                     durations.append(deployment.backups.facts()["run"]["seconds"])
     return latencies[True], latencies[False], durations
 
 
-def figures(deployment, told):
+def measure_all(deployment, args):
     """Return (relative increases of mean latency with a dedicated core, latency table rows, backup table rows)."""
     added, latency_rows, backup_rows = [], [], []
-    for keys in told.keys:
+    for keys in args.keys:
         deployment.primary.redis().flushall()
         for cores in CORES:
-            with_backup, without, durations = measure(deployment, keys, told, cores)
-            increase, line = cache_report.compared(f"{keys:,}, {cores}", with_backup, without)
+            with_backup, without, durations = measure(deployment, keys, args, cores)
+            increase, line = cache_report.compare_latency(f"{keys:,}, {cores}", with_backup, without)
             print(line, flush=True)
             latency_rows.append(line)
-            if cores == APART:
+            if cores == DEDICATED:
                 added.append(increase)
                 size, seconds = deployment.verify()
-                backup_rows.append(f"| {keys:,} | {size / 1e6:.1f} MB | {statistics.median(durations):.1f} s | {seconds:.1f} s |")
+                backup_rows.append(
+                    f"| {keys:,} | {size / 1e6:.1f} MB | {statistics.median(durations):.1f} s | {seconds:.1f} s |"
+                )
     return added, latency_rows, backup_rows
 
 
-def markdown(told, load, latency, kept):
+def format_markdown(args, load, latency, backup_rows):
     date, memory = datetime.date.today(), os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / (1 << 30)
     return "\n".join(
         [
             "| Keys | Backup size | Backup time | Verification time |\n|---:|---:|---:|---:|",
-            *kept,
+            *backup_rows,
             "",
             "| Keys, CPU layout | Requests | Mean | Mean, backup | Median | Median, backup | p99 | p99, backup "
             "| Mean increase |",
             "|---|---:|---:|---:|---:|---:|---:|---:|---:|",
             *latency,
             "",
-            f"Latency in µs over {told.rounds} rounds at {told.rate:,} requests/s. Measured on {date} with "
+            f"Latency in µs over {args.rounds} rounds at {args.rate:,} requests/s. Measured on {date} with "
             f"{os.cpu_count()} cores, {memory:.0f} GB of RAM and an initial load average of {load:.1f}.\n",
         ]
     )
@@ -246,17 +253,17 @@ def main():
     parser.add_argument("--rate", type=int, default=1000, help="requests per second")
     parser.add_argument("--rounds", type=int, default=10)
     parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
-    told, load = parser.parse_args(), os.getloadavg()[0]
+    args, load = parser.parse_args(), os.getloadavg()[0]
     try:
         deployment = Deployment(provision())
-        added, latency_rows, backup_rows = figures(deployment, told)
+        added, latency_rows, backup_rows = measure_all(deployment, args)
         instances.close(deployment.cache)
     finally:
-        if not told.keep:
-            hosts("down")
-    text = markdown(told, load, latency_rows, backup_rows)
+        if not args.keep:
+            manage_hosts("down")
+    text = format_markdown(args, load, latency_rows, backup_rows)
     print(f"\n{text}")
-    if told == parser.parse_args([]):
+    if args == parser.parse_args([]):
         before, _begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)
         PAGE.write_text(before + BEGIN + text + END + rest.partition(END)[2], encoding="utf-8")
     sys.exit(max(added) > LIMIT)

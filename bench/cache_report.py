@@ -30,14 +30,14 @@ import instances  # noqa: E402 - needs sys.path
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402
 
 INVENTORY = ROOT / "molecule/cache/inventory.yml"
-SHAPES = {"user_profile:%d": 1800, "message:%d": 300, "user_messages:%d:50:0": 300, "unread_count:%d": 300}
-SHAPES["conversation:%d:7:messages:50:0"] = 300
+KEY_TTLS = {"user_profile:%d": 1800, "message:%d": 300, "user_messages:%d:50:0": 300, "unread_count:%d": 300}
+KEY_TTLS["conversation:%d:7:messages:50:0"] = 300
 LIMIT_SECONDS, LIMIT_LATENCY = 60, 0.05
 # Where scan_worker.py finds the collection on the host.
 HOST_PYTHONPATH = "/tmp/cistern-bench"
 
 
-def packed(*words):
+def encode_command(*words):
     words = [word if isinstance(word, bytes) else str(word).encode() for word in words]
     return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
 
@@ -48,31 +48,31 @@ class Client:
     def __init__(self, instance):
         self.socket = socket.create_connection((instance.address, instance.vars["redis_port"]), timeout=60)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        assert self.ask(packed("AUTH", instance.vars["redis_password"])) == b"+OK\r\n"
+        assert self.request(encode_command("AUTH", instance.vars["redis_password"])) == b"+OK\r\n"
 
-    def ask(self, command):
+    def request(self, command):
         self.socket.sendall(command)
         return self.socket.recv(4096)
 
     def insert(self, commands):
-        self.socket.sendall(commands + packed("ECHO", "the end"))
+        self.socket.sendall(commands + encode_command("ECHO", "the end"))
         answers = b""
         while not answers.endswith(b"the end\r\n"):
             answers = answers[-40:] + self.socket.recv(1 << 20)
 
 
 def fill(client, count):
-    kinds = list(SHAPES.items())
+    kinds = list(KEY_TTLS.items())
     for first in range(0, count, 20_000):
         commands = []
         for number in range(first, min(first + 20_000, count)):
             shape, _ttl = kinds[number % len(kinds)]
             # The TTL outlasts the benchmark.
-            commands.append(packed("SET", shape % number, "x" * 100, "EX", 7200 + number % 600))
+            commands.append(encode_command("SET", shape % number, "x" * 100, "EX", 7200 + number % 600))
         client.insert(b"".join(commands))
 
 
-def prefer(instance, name, priority):
+def set_priority(instance, name, priority):
     """Set the SCHED_RR priority of the processes called `name` on an instance's host. 0 restores normal scheduling.
 
     The processes are moved to the root CPU cgroup, where real-time scheduling is allowed.
@@ -88,7 +88,7 @@ def prefer(instance, name, priority):
             os.sched_setscheduler(int(pid), policy, os.sched_param(priority))
 
 
-class Walker:
+class Scanner:
     """Runs scan_worker.py on the host of an instance."""
 
     def __init__(self, instance, policy, rate):
@@ -109,7 +109,7 @@ class Walker:
         self.process.stdin.write(json.dumps(self.job) + "\n")
         self.process.stdin.flush()
         time.sleep(0.5)
-        prefer(self.instance, "python3", 1)
+        set_priority(self.instance, "python3", 1)
 
     def end(self, stop=False):
         if stop:
@@ -120,70 +120,70 @@ class Walker:
 
 def measure(clients, count, seconds):
     """Send GET to each server in turn for `seconds`, and return {name: [latency in seconds]}."""
-    kinds, latencies = list(SHAPES), {name: [] for name in clients}
+    kinds, latencies = list(KEY_TTLS), {name: [] for name in clients}
     deadline = time.perf_counter() + seconds
     while time.perf_counter() < deadline:
         for name, client in clients.items():
             number = random.randrange(count)
-            command = packed("GET", kinds[number % len(kinds)] % number)
+            command = encode_command("GET", kinds[number % len(kinds)] % number)
             started = time.perf_counter()
-            answer = client.ask(command)
+            answer = client.request(command)
             latencies[name].append(time.perf_counter() - started)
             assert answer.startswith(b"$100\r\n"), answer
     return latencies
 
 
-def rounds(walker, clients, told):
+def measure_rounds(scanner, clients, args):
     """Return ({(name, is_scanning): latencies per round}, median scan rate in keys per second)."""
     latencies, scan_rates = {(name, is_scanning): [] for name in clients for is_scanning in (True, False)}, []
-    for number in range(told.rounds):
+    for number in range(args.rounds):
         for is_scanning in (True, False) if number % 2 else (False, True):
             if is_scanning:
-                walker.start()
+                scanner.start()
                 time.sleep(1)
-            for name, samples in measure(clients, told.keys, told.seconds).items():
+            for name, samples in measure(clients, args.keys, args.seconds).items():
                 latencies[name, is_scanning].append(samples)
             if is_scanning:
-                walk = walker.end(stop=True)
-                scan_rates.append(walk["keys"] / walk["seconds"])
+                scan = scanner.end(stop=True)
+                scan_rates.append(scan["keys"] / scan["seconds"])
             time.sleep(0.5)
     return latencies, statistics.median(scan_rates)
 
 
-def policy():
+def default_policy():
     return cache_policy.resolved("cache", {}, cache_policy.BASELINE)
 
 
-def usec(values, share=None):
+def summarize_microseconds(values, quantile=None):
     ordered = sorted(values)
-    return 1e6 * (statistics.fmean(ordered) if share is None else ordered[int(share * (len(ordered) - 1))])
+    return 1e6 * (statistics.fmean(ordered) if quantile is None else ordered[int(quantile * (len(ordered) - 1))])
 
 
-def compared(name, with_job, without):
+def compare_latency(name, with_job, without):
     """Return (the median over all rounds of the relative increase in mean latency, a table row)."""
-    ratios = [
-        statistics.fmean(one) / statistics.fmean(other) - 1 for one, other in zip(with_job, without, strict=True)
-    ]
+    ratios = [statistics.fmean(one) / statistics.fmean(other) - 1 for one, other in zip(with_job, without, strict=True)]
     one, other = ([each for samples in rounds for each in samples] for rounds in (with_job, without))
-    cells = [f"{usec(values, share):.0f}" for share in (None, 0.5, 0.99) for values in (other, one)]
+    cells = [
+        f"{summarize_microseconds(values, quantile):.0f}" for quantile in (None, 0.5, 0.99) for values in (other, one)
+    ]
     added = statistics.median(ratios)
     return added, f"| {name} | {len(one) + len(other):,} | " + " | ".join(cells) + f" | {100 * added:+.1f} % |"
 
 
 @contextlib.contextmanager
-def room(servers):
+def prepared_servers(servers):
     """Raise maxmemory and pin each server to a core. On exit, undo both and flush all keys."""
     before = [each.redis().config_get("maxmemory")["maxmemory"] for each in servers.values()]
     last = os.cpu_count() - 1
     for each, core in zip(servers.values(), (last, 0), strict=True):
         each.redis().config_set("maxmemory", "2gb")
         each.run(f"taskset --all-tasks --cpu-list --pid {core} {each.pid()}")
-        prefer(each, "redis-server", 2)
+        set_priority(each, "redis-server", 2)
     try:
         yield
     finally:
         for each, limit in zip(servers.values(), before, strict=True):
-            prefer(each, "redis-server", 0)
+            set_priority(each, "redis-server", 0)
             each.run(f"taskset --all-tasks --cpu-list --pid 0-{last} {each.pid()}")
             each.redis().config_set("maxmemory", limit)
         servers["primary"].redis().flushall(asynchronous=True)
@@ -195,33 +195,35 @@ def main():
     parser.add_argument("--rate", type=int, default=20_000)
     parser.add_argument("--rounds", type=int, default=10)
     parser.add_argument("--seconds", type=float, default=4)
-    told = parser.parse_args()
+    args = parser.parse_args()
     cache_instances = {name: each for name, each in instances.read(INVENTORY).items() if name.startswith("cache")}
     roles = {"primary" if each.role() == "master" else "replica": each for each in cache_instances.values()}
     servers = {name: roles[name] for name in ("primary", "replica")}
     os.sched_setaffinity(0, {os.cpu_count() - 1})
     clients = {name: Client(each) for name, each in servers.items()}
-    with room(servers):
+    with prepared_servers(servers):
         servers["primary"].redis().flushall(asynchronous=True)
-        fill(clients["primary"], told.keys)
+        fill(clients["primary"], args.keys)
         servers["primary"].redis(socket_timeout=90).execute_command("WAIT", 1, 60000)
-        walker = Walker(servers["replica"], policy(), told.rate)
-        walker.start()
-        walk = walker.end()
+        scanner = Scanner(servers["replica"], default_policy(), args.rate)
+        scanner.start()
+        scan = scanner.end()
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))
-        latencies, rate = rounds(walker, clients, told)
+        latencies, rate = measure_rounds(scanner, clients, args)
         os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
     instances.close(cache_instances)
     print(f"{datetime.date.today()}, {os.cpu_count()} cores, load average {os.getloadavg()[1]:.1f}, Redis 7.0")
-    print(f"{told.rounds} rounds of {told.seconds:.0f} s; scan rate during the rounds: {rate:,.0f} keys/s")
-    print(f"Full scan: {walk['keys']:,} keys in {walk['seconds']:.1f} s ({walk['keys'] / walk['seconds']:,.0f} keys/s)")
-    print(f"Server time: {walk['busy']:.1f} s ({1e6 * walk['busy'] / walk['pages']:.0f} µs per page)")
-    print(f"Scanner CPU time: {walk['processor']:.1f} s\n")
+    print(f"{args.rounds} rounds of {args.seconds:.0f} s; scan rate during the rounds: {rate:,.0f} keys/s")
+    print(f"Full scan: {scan['keys']:,} keys in {scan['seconds']:.1f} s ({scan['keys'] / scan['seconds']:,.0f} keys/s)")
+    print(f"Server time: {scan['busy']:.1f} s ({1e6 * scan['busy'] / scan['pages']:.0f} µs per page)")
+    print(f"Scanner CPU time: {scan['processor']:.1f} s\n")
     print("| Server | Requests | Mean | Mean, scan | Median | Median, scan | p99 | p99, scan | Mean increase |")
     print("|---|---:|---:|---:|---:|---:|---:|---:|---:|")
-    added, lines = zip(*(compared(name, latencies[name, True], latencies[name, False]) for name in clients), strict=True)
+    added, lines = zip(
+        *(compare_latency(name, latencies[name, True], latencies[name, False]) for name in clients), strict=True
+    )
     print("\n".join(lines))
-    sys.exit(walk["seconds"] > LIMIT_SECONDS or max(added) > LIMIT_LATENCY)
+    sys.exit(scan["seconds"] > LIMIT_SECONDS or max(added) > LIMIT_LATENCY)
 
 
 if __name__ == "__main__":

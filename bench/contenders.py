@@ -40,7 +40,7 @@ class RunFailed(Exception):
     """A run failed, or left a server with the wrong configuration."""
 
 
-class Contender:
+class Provisioner:
     """One way to provision Redis. Each has its own hosts, so that their files cannot conflict."""
 
     can_change = True
@@ -84,14 +84,16 @@ class Contender:
                 seconds = time.monotonic() - start
         if done.returncode:
             tail = "\n".join(log.read_text(errors="replace").splitlines()[-15:])
-            raise RunFailed(f"{self.name} exited with {done.returncode}. Last lines of {log.relative_to(ROOT)}:\n{tail}")
+            raise RunFailed(
+                f"{self.name} exited with {done.returncode}. Last lines of {log.relative_to(ROOT)}:\n{tail}"
+            )
         return seconds
 
     def environment(self):
         return {}
 
 
-class Shell(Contender):
+class Shell(Provisioner):
     def prepare(self, count, maxmemory):
         lab = ROOT / "lab" / ".state"
         (STATE / "ssh_config").write_text(
@@ -106,7 +108,7 @@ class Shell(Contender):
         return {"REDIS_PASSWORD": PASSWORD}
 
 
-class Pyinfra(Contender):
+class Pyinfra(Provisioner):
     # pyinfra reads templates from its working directory and writes its debug log there.
     cwd = BENCH
 
@@ -141,7 +143,7 @@ class Pyinfra(Contender):
         ]
 
 
-class Ansible(Contender):
+class Ansible(Provisioner):
     """Base class for Cistern and third-party roles: runs a playbook with the project's ansible.cfg."""
 
     def settings(self, maxmemory):
@@ -186,9 +188,9 @@ class Ping(Ansible):
     can_change = False
     cases = ("unchanged",)
 
-    def __init__(self, name, of):
-        super().__init__(name, of.index)
-        self.slug = of.slug
+    def __init__(self, name, base):
+        super().__init__(name, base.index)
+        self.slug = base.slug
 
     def prepare(self, count, maxmemory):
         """Reuse the inventory of the Cistern run."""
@@ -205,7 +207,7 @@ class Ping(Ansible):
         ]
 
 
-class Many(Cistern):
+class ManyInstances(Cistern):
     """Several instances per machine, to measure how an unchanged run scales with inventory size."""
 
     MACHINES = 8
@@ -246,7 +248,7 @@ class CisternSentinel(Cistern):
         return {**super().settings(maxmemory), "redis_mode": "sentinel"}
 
 
-class Closed(CisternSentinel):
+class SecuredSentinel(CisternSentinel):
     """Sentinel with required TLS, ACL users and the firewall, compared with plain Sentinel."""
 
     can_change = False
@@ -295,10 +297,10 @@ class Citus(Cistern):
 
 
 class Peer(Ansible):
-    def __init__(self, folder, index):
-        super().__init__(folder.name, index)
-        self.folder = folder
-        self.can_change = folder.name in PEER_SETTINGS
+    def __init__(self, directory, index):
+        super().__init__(directory.name, index)
+        self.directory = directory
+        self.can_change = directory.name in PEER_SETTINGS
 
     def settings(self, maxmemory):
         return PEER_SETTINGS[self.name](maxmemory) if self.can_change else {}
@@ -309,7 +311,7 @@ class Peer(Ansible):
         return path
 
     def environment(self):
-        return {"ANSIBLE_ROLES_PATH": str(self.folder.parent)}
+        return {"ANSIBLE_ROLES_PATH": str(self.directory.parent)}
 
 
 def write_json(path, data):
@@ -317,32 +319,32 @@ def write_json(path, data):
     path.write_text(json.dumps(data, indent=2) + "\n")
 
 
-def of_three(words):
-    """Return the provisioners for three hosts: standalone Redis, and those of sentinel, tls and citus in `selection`.
-    """
-    others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": Closed("TLS", 7), "citus": Citus("Citus", 4)}
-    wanted = {*words, *(["sentinel"] if "tls" in words else [])}
+def create_three_host_setups(selection):
+    """Return the provisioners for three hosts: standalone Redis, and sentinel, tls and citus if selected."""
+    others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": SecuredSentinel("TLS", 7), "citus": Citus("Citus", 4)}
+    wanted = {*selection, *(["sentinel"] if "tls" in selection else [])}
     return [Cistern("Cistern", 2), *[other for word, other in others.items() if word in wanted]]
 
 
-def of_many():
+def create_scaling_setups():
     """Return the provisioners that compare 8 and 32 inventory hosts on the same machines: Cistern and ping."""
-    cistern = Many("many", 5)
+    cistern = ManyInstances("many", 5)
     cistern.can_change = False
     return [cistern, Ping("ping", cistern)]
 
 
-def of_site():
+def create_lab_setups():
     """Return the provisioners that run on the lab: site.yml and ping."""
     site, ping = Site("site", 6), SitePing("ping", 6)
     site.can_change = ping.can_change = False
     return [site, ping]
 
 
-def all_contenders(peers):
-    """Return the provisioners of the main table, in column order. `peers` is a directory of third-party roles, or "".
-    """
-    folders = sorted(folder for folder in Path(peers).iterdir() if (folder / "tasks").is_dir()) if peers else []
+def create_provisioners(peers):
+    """Return the main table's provisioners in column order. `peers` is a directory of third-party roles, or ""."""
+    directories = (
+        sorted(directory for directory in Path(peers).iterdir() if (directory / "tasks").is_dir()) if peers else []
+    )
     cistern = Cistern("Cistern", 2)
     first = [Shell("shell", 0), Pyinfra("pyinfra", 1), cistern, Ping("ping", cistern)]
-    return first + [Peer(folder.resolve(), index) for index, folder in enumerate(folders, start=3)]
+    return first + [Peer(directory.resolve(), index) for index, directory in enumerate(directories, start=3)]

@@ -8,7 +8,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe  # noqa: E402 - needs the path
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe  # noqa: E402 - needs sys.path
 
 CPU_LIMIT_SECONDS = 0.2
 

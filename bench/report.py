@@ -8,7 +8,7 @@ import re
 import statistics
 import subprocess
 
-import contenders as field
+import contenders
 import tls
 
 CASES = {"first": "first run", "unchanged": "no change", "change": "one setting changed"}
@@ -25,19 +25,21 @@ KINDS = {
     "Citus": ("Cistern", "Citus", "standalone Redis"),
 }
 LEGEND = "Median time in seconds. In parentheses: Cistern's time divided by that time. `*`: the server was restarted."
-PAGE = field.ROOT / "docs" / "performance.md"
+PAGE = contenders.ROOT / "docs" / "performance.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
-def results(benches, sizes, repeat, took):
+def collect_results(benches, sizes, repeat, elapsed_seconds):
     """Return the content of results.json. `benches` maps runs, three, many and site to a Bench."""
     bench = benches["runs"]
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) // 1024
-    pyinfra_version = subprocess.run([field.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True)
+    pyinfra_version = subprocess.run(
+        [contenders.BENCH / ".venv" / "bin" / "pyinfra", "--version"], capture_output=True, text=True
+    )
     return {
         "date": datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d"),
-        "minutes": round(took / 60, 1),
+        "minutes": round(elapsed_seconds / 60, 1),
         "machine": {"cores": os.cpu_count(), "memory_mb": memory},
         "versions": {
             "python": platform.python_version(),
@@ -46,14 +48,14 @@ def results(benches, sizes, repeat, took):
         },
         "repeat": repeat,
         "hosts": sizes,
-        "contenders": [each.name for each in bench.everyone],
-        **{name: runs(each) for name, each in benches.items()},
+        "contenders": [each.name for each in bench.participants],
+        **{name: summarize_runs(each) for name, each in benches.items()},
         "answers": benches["three"].answers,
         "restarts_servers": sorted(list(pair) for pair in bench.restarted),
     }
 
 
-def runs(bench):
+def summarize_runs(bench):
     """Return [{contender, hosts, case, median, seconds}] for one Bench."""
     return [
         {
@@ -67,28 +69,28 @@ def runs(bench):
     ]
 
 
-def medians(found, key="runs"):
-    return {(run["contender"], run["hosts"], run["case"]): run["median"] for run in found[key]}
+def index_medians(data, key="runs"):
+    return {(run["contender"], run["hosts"], run["case"]): run["median"] for run in data[key]}
 
 
-def of_three(found):
+def compare_three_host_setups(data):
     """Yield (kind, baseline seconds, seconds) for each kind of unchanged run on three hosts."""
-    median = medians(found, "three")
+    median = index_medians(data, "three")
     for kind, (baseline, *_labels) in KINDS.items():
         pair = [median.get((name, 3, "unchanged")) for name in (baseline, kind)]
         if all(pair):
             yield (kind, *pair)
 
 
-def rows(found):
+def build_rows(data):
     """Yield the heading and the rows of the main table, as lists of strings."""
-    median = medians(found)
-    restarts = {tuple(pair) for pair in found["restarts_servers"]}
-    yield ["Hosts", "Run", *found["contenders"]]
-    for count in found["hosts"]:
+    median = index_medians(data)
+    restarts = {tuple(pair) for pair in data["restarts_servers"]}
+    yield ["Hosts", "Run", *data["contenders"]]
+    for count in data["hosts"]:
         for case, title in CASES.items():
             row = [str(count), title]
-            for name in found["contenders"]:
+            for name in data["contenders"]:
                 seconds = median.get((name, count, case))
                 cistern = median.get(("Cistern", count, case))
                 if seconds is None:
@@ -99,46 +101,44 @@ def rows(found):
             yield row
 
 
-def markdown(found):
+def format_markdown(data):
     """Return the generated section of docs/performance.md."""
-    lines = ["| " + " | ".join(row) + " |" for row in rows(found)]
-    lines.insert(1, "|---:|---|" + "---:|" * len(found["contenders"]))
-    machine, versions = found["machine"], found["versions"]
+    lines = ["| " + " | ".join(row) + " |" for row in build_rows(data)]
+    lines.insert(1, "|---:|---|" + "---:|" * len(data["contenders"]))
+    machine, versions = data["machine"], data["versions"]
     lines += [
         "",
         LEGEND,
-        *lines_of_three(found),
-        *lines_of_ratios(found),
-        f"Measured on {found['date']}, with the controller and all hosts on one machine ({machine['cores']} cores, "
+        *format_three_host_summary(data),
+        *format_ratio_table(data),
+        f"Measured on {data['date']}, with the controller and all hosts on one machine ({machine['cores']} cores, "
         f"{machine['memory_mb'] / 1024:.0f} GB); "
         + ", ".join(f"{name} {version}" for name, version in versions.items())
-        + f". Rounds: {found['repeat']} ({-(-found['repeat'] // 3)} for first runs).",
+        + f". Rounds: {data['repeat']} ({-(-data['repeat'] // 3)} for first runs).",
     ]
     return "\n".join(lines) + "\n"
 
 
-def lines_of_three(found):
-    times = [f"{other:.1f} s with {KINDS[kind][1]}" for kind, _baseline, other in of_three(found)]
-    baseline = [baseline for _kind, baseline, _other in of_three(found)]
-    return [f"An unchanged run on 3 hosts takes {baseline[0]:.1f} s standalone; {'; '.join(times)}.", ""] if times else []
-
-
-def lines_of_ratios(found):
-    rows = [f"| {label} | {ratio:.2f} | {limit or '-'} |" for label, ratio, limit in ratios(found)]
+def format_three_host_summary(data):
+    times = [f"{other:.1f} s with {KINDS[kind][1]}" for kind, _baseline, other in compare_three_host_setups(data)]
+    baseline = [baseline for _kind, baseline, _other in compare_three_host_setups(data)]
     return (
-        ["| Comparison | Time ratio | Limit |", "|---|---:|---:|", *rows, ""]
-        if rows
-        else []
+        [f"An unchanged run on 3 hosts takes {baseline[0]:.1f} s standalone; {'; '.join(times)}.", ""] if times else []
     )
 
 
-def write(found, path, is_complete):
+def format_ratio_table(data):
+    rows = [f"| {label} | {ratio:.2f} | {limit or '-'} |" for label, ratio, limit in compute_ratios(data)]
+    return ["| Comparison | Time ratio | Limit |", "|---|---:|---:|", *rows, ""] if rows else []
+
+
+def write(data, path, is_complete):
     """Save the results to `path` and print the table.
 
     A complete run updates docs/performance.md. Any run that measured TLS updates docs/redis-tls.md.
     """
-    field.write_json(path, found)
-    table = list(rows(found))
+    contenders.write_json(path, data)
+    table = list(build_rows(data))
     widths = [max(len(row[column]) for row in table) for column in range(len(table[0]))]
     print()
     for row in table:
@@ -149,44 +149,44 @@ def write(found, path, is_complete):
             )
         )
     print(f"\n{LEGEND}")
-    print(f"Finished in {found['minutes']} minutes. All timings are in {path.relative_to(field.ROOT)}.")
+    print(f"Finished in {data['minutes']} minutes. All timings are in {path.relative_to(contenders.ROOT)}.")
     if is_complete:
         before, _begin, rest = PAGE.read_text().partition(BEGIN)
-        PAGE.write_text(before + BEGIN + markdown(found) + END + rest.partition(END)[2])
-    if found["answers"]:
-        [ratio] = [other / baseline for kind, baseline, other in of_three(found) if kind == "TLS"]
+        PAGE.write_text(before + BEGIN + format_markdown(data) + END + rest.partition(END)[2])
+    if data["answers"]:
+        [ratio] = [other / baseline for kind, baseline, other in compare_three_host_setups(data) if kind == "TLS"]
         tls.write(
-            found["answers"],
-            f"An unchanged run on 3 hosts takes {ratio:.2f} times as long with TLS. Medians of {found['repeat']} "
-            f"rounds, measured on {found['date']} with {found['machine']['cores']} cores shared by clients and servers.",
+            data["answers"],
+            f"An unchanged run on 3 hosts takes {ratio:.2f} times as long with TLS. Medians of {data['repeat']} "
+            f"rounds, measured on {data['date']} with {data['machine']['cores']} cores shared by clients and servers.",
         )
 
 
-def ratios(found):
+def compute_ratios(data):
     """Yield (description, ratio, limit or None) for each comparison that was measured."""
-    median = medians(found)
+    median = index_medians(data)
     for case, limit in LIMITS.items():
         reference, peer = (median.get((name, LIMITED_HOSTS, case)) for name in ("Cistern", PEER))
         if reference and peer:
             yield f"{LIMITED_HOSTS} hosts, {CASES[case]}: Cistern vs. {PEER}", reference / peer, limit
-    for kind, reference, other in of_three(found):
+    for kind, reference, other in compare_three_host_setups(data):
         yield f"3 hosts, no change: {KINDS[kind][1]} vs. {KINDS[kind][2]}", other / reference, None
-    median = medians(found, "site")
+    median = index_medians(data, "site")
     if ("site", 8, "unchanged") in median:
         ratio = median["site", 8, "unchanged"] / median["ping", 8, "unchanged"]
         yield "Lab, no change: site.yml vs. ping", ratio, SITE_LIMIT
-    median = medians(found, "many")
+    median = index_medians(data, "many")
     if ("many", 32, "unchanged") in median:
         reference, ping = (median[name, 32, "unchanged"] - median[name, 8, "unchanged"] for name in ("many", "ping"))
         yield "Time per additional host from 8 to 32, no change: Cistern vs. ping", reference / max(ping, 0.001), None
 
 
-def accepted(found):
+def check_limits(data):
     """Print the ratios, and return whether all measured ones are within their limits."""
     is_within_limits = True
-    for label, ratio, limit in ratios(found):
+    for label, ratio, limit in compute_ratios(data):
         print(f"{label}: {ratio:.2f}" + (f" (limit {limit})" if limit else ""))
         is_within_limits = is_within_limits and (limit is None or ratio <= limit)
-    if PEER not in found["contenders"]:
+    if PEER not in data["contenders"]:
         print(f"The limits relative to {PEER} were not checked. Set BENCH_PEERS to a directory that contains it.")
     return is_within_limits

@@ -23,25 +23,25 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import contenders as field
+import contenders
 import redis
 import report
 import tls
 
-HOSTS_PY = field.ROOT / "lab" / "hosts.py"
-ALL_HOSTS = field.INVENTORY / "all.yml"
-WHOLE = [1, 4, 8]
+HOSTS_PY = contenders.ROOT / "lab" / "hosts.py"
+ALL_HOSTS = contenders.INVENTORY / "all.yml"
+DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
-WIDE = ["many", "site"]
+LARGE_SETUPS = ["many", "site"]
 # The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
 
 
-def need_pyinfra():
+def install_pyinfra():
     """Create bench/.venv if it is missing or does not match bench/requirements.lock."""
-    lock = field.BENCH / "requirements.lock"
-    venv = field.BENCH / ".venv"
+    lock = contenders.BENCH / "requirements.lock"
+    venv = contenders.BENCH / ".venv"
     stamp = venv / ".made-from"
     wanted = lock.read_text() + sys.version
     if stamp.exists() and stamp.read_text() == wanted:
@@ -52,53 +52,55 @@ def need_pyinfra():
     stamp.write_text(wanted)
 
 
-def lab(verb, hosts):
+def manage_hosts(operation, hosts):
     """Run `lab/hosts.py up` or `down` for {name: address}."""
-    field.write_json(
+    contenders.write_json(
         ALL_HOSTS,
         {
             "all": {
-                "vars": {"lab_network": "bench", "lab_subnet": f"{field.SUBNET}.0/24"},
+                "vars": {"lab_network": "bench", "lab_subnet": f"{contenders.SUBNET}.0/24"},
                 "hosts": {name: {"ansible_host": address} for name, address in hosts.items()},
             }
         },
     )
-    subprocess.run([sys.executable, HOSTS_PY, verb, "-i", ALL_HOSTS], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([sys.executable, HOSTS_PY, operation, "-i", ALL_HOSTS], check=True, stdout=subprocess.DEVNULL)
 
 
-def fresh_hosts(everyone, count):
+def recreate_hosts(participants, count):
     """Recreate the hosts. Their apt lists are marked as fresh, so that no first run waits for a mirror."""
-    hosts = {name: address for each in everyone for name, address in each.hosts(count).items()}
-    lab("down", hosts)
-    lab("up", hosts)
+    hosts = {name: address for each in participants for name, address in each.hosts(count).items()}
+    manage_hosts("down", hosts)
+    manage_hosts("up", hosts)
 
     def touch(name):
-        podman = [field.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
+        podman = [contenders.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
         subprocess.run([*podman, "touch", "/var/lib/apt/lists"], check=True)
 
     with ThreadPoolExecutor() as pool:
         list(pool.map(touch, hosts))
 
 
-def look(contender, count, maxmemory):
+def verify_servers(provisioner, count, maxmemory):
     """Verify maxmemory on each server and return the run_id values, which change on restart.
 
     Return None if the provisioner cannot be configured. Raise RunFailed if a server is unreachable or has another
     value.
     """
-    if not contender.can_change:
+    if not provisioner.can_change:
         return None
     identities = []
-    for name, address in contender.hosts(count).items():
-        with redis.Redis(address, password=field.PASSWORD, socket_timeout=5) as server:
+    for name, address in provisioner.hosts(count).items():
+        with redis.Redis(address, password=contenders.PASSWORD, socket_timeout=5) as server:
             try:
                 actual = int(server.config_get("maxmemory")["maxmemory"])
                 identities.append(server.info("server")["run_id"])
             except redis.RedisError as error:
-                raise field.RunFailed(f"{name} is unreachable after a run of {contender.name}: {error}") from error
+                raise contenders.RunFailed(
+                    f"{name} is unreachable after a run of {provisioner.name}: {error}"
+                ) from error
         if actual != BYTES[maxmemory]:
-            raise field.RunFailed(
-                f"{name} has maxmemory {actual} after a run of {contender.name}; expected {BYTES[maxmemory]}"
+            raise contenders.RunFailed(
+                f"{name} has maxmemory {actual} after a run of {provisioner.name}; expected {BYTES[maxmemory]}"
             )
     return identities
 
@@ -106,24 +108,24 @@ def look(contender, count, maxmemory):
 class Bench:
     """Runs a set of provisioners, and records their times, failures and server restarts."""
 
-    def __init__(self, everyone):
-        self.everyone = everyone
+    def __init__(self, participants):
+        self.participants = participants
         self.seconds = {}
         self.restarted = set()
         self.failed = {}
         self.identities = {}
         self.answers = []
 
-    def round(self, case, count, maxmemory, label):
+    def run_round(self, case, count, maxmemory, label):
         """Run each provisioner once."""
         print(f"{label:<44}", end="", flush=True)
-        for each in self.everyone:
+        for each in self.participants:
             if each.name in self.failed or case not in each.cases or (case == "change" and not each.can_change):
                 continue
             try:
                 seconds = each.run(count, maxmemory)
-                now = look(each, count, maxmemory)
-            except (field.RunFailed, subprocess.TimeoutExpired) as error:
+                now = verify_servers(each, count, maxmemory)
+            except (contenders.RunFailed, subprocess.TimeoutExpired) as error:
                 self.failed[each.name] = str(error)
                 print(f"  {each.name} FAILED", end="", flush=True)
                 continue
@@ -134,50 +136,50 @@ class Bench:
             print(f"  {each.name} {seconds:.2f}", end="", flush=True)
         print(flush=True)
 
-    def three(self, repeat):
+    def run_three_host_setups(self, repeat):
         """Time unchanged runs of each three-host setup, and compare throughput with and without TLS."""
         print("3 hosts: creating hosts", flush=True)
-        fresh_hosts(self.everyone, 3)
-        self.round("first", 3, SMALL, "3 hosts of each kind, first run")
-        for turn in range(repeat):
-            self.round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {turn + 1} of {repeat}")
-        sentinel_setups = [each for each in self.everyone if isinstance(each, field.CisternSentinel)]
+        recreate_hosts(self.participants, 3)
+        self.run_round("first", 3, SMALL, "3 hosts of each kind, first run")
+        for round_index in range(repeat):
+            self.run_round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {round_index + 1} of {repeat}")
+        sentinel_setups = [each for each in self.participants if isinstance(each, contenders.CisternSentinel)]
         if len(sentinel_setups) == 2 and not self.failed:
             try:
                 self.answers = tls.measure(sentinel_setups, repeat)
             except (AssertionError, ValueError, KeyError) as error:
                 self.failed["answers"] = f"redis-benchmark could not be run: {error}"
 
-    def many(self, repeat):
+    def run_many_instances(self, repeat):
         """Time unchanged runs and pings of 8 and 32 inventory hosts, both on 8 machines."""
         print("32 hosts on 8 machines: creating hosts", flush=True)
-        fresh_hosts(self.everyone[:1], 8)
-        self.everyone[0].run(32, SMALL)
-        for turn in range(repeat):
+        recreate_hosts(self.participants[:1], 8)
+        self.participants[0].run(32, SMALL)
+        for round_index in range(repeat):
             for count in (8, 32):
-                self.round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {turn + 1} of {repeat}")
+                self.run_round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {round_index + 1} of {repeat}")
 
-    def site(self, repeat):
+    def run_lab(self, repeat):
         """Time unchanged runs of site.yml and pings on the lab."""
         print("Lab: running make up", flush=True)
-        with (field.STATE / "up.log").open("wb") as log:
-            subprocess.run([field.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
-        for turn in range(repeat):
-            self.round("unchanged", 8, SMALL, f"Lab, unchanged {turn + 1} of {repeat}")
+        with (contenders.STATE / "up.log").open("wb") as log:
+            subprocess.run([contenders.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
+        for round_index in range(repeat):
+            self.run_round("unchanged", 8, SMALL, f"Lab, unchanged {round_index + 1} of {repeat}")
 
-    def size(self, count, repeat):
+    def run_host_count(self, count, repeat):
         """Time first, unchanged and changed runs on `count` hosts."""
         hosts = f"{count} host{'s' if count > 1 else ''}"
         firsts = -(-repeat // 3)
-        for turn in range(firsts):
+        for round_index in range(firsts):
             print(f"{hosts}: creating hosts", flush=True)
-            fresh_hosts(self.everyone, count)
-            self.round("first", count, SMALL, f"{hosts}, first run {turn + 1} of {firsts}")
+            recreate_hosts(self.participants, count)
+            self.run_round("first", count, SMALL, f"{hosts}, first run {round_index + 1} of {firsts}")
         now, other = SMALL, BIG
-        for turn in range(repeat):
-            self.round("unchanged", count, now, f"{hosts}, unchanged {turn + 1} of {repeat}")
+        for round_index in range(repeat):
+            self.run_round("unchanged", count, now, f"{hosts}, unchanged {round_index + 1} of {repeat}")
             now, other = other, now
-            self.round("change", count, now, f"{hosts}, maxmemory {now} {turn + 1} of {repeat}")
+            self.run_round("change", count, now, f"{hosts}, maxmemory {now} {round_index + 1} of {repeat}")
 
 
 def main():
@@ -185,48 +187,50 @@ def main():
     sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
-    if not selection or {*selection} - {*map(str, range(1, 9)), *KINDS, *WIDE} or repeat < 1:
+    if not selection or {*selection} - {*map(str, range(1, 9)), *KINDS, *LARGE_SETUPS} or repeat < 1:
         sys.exit(
             "bench: BENCH_HOSTS accepts 1 to 8, sentinel, tls, citus, many and site. BENCH_REPEAT must be at least 1."
         )
     if peers and not Path(peers).is_dir():
         sys.exit(f"bench: BENCH_PEERS ({peers}) is not a directory.")
-    field.STATE.mkdir(exist_ok=True)
-    everyone = field.all_contenders(peers)
-    bench, three = Bench(everyone), Bench(field.of_three(selection))
-    many, site = Bench(field.of_many()), Bench(field.of_site())
+    contenders.STATE.mkdir(exist_ok=True)
+    participants = contenders.create_provisioners(peers)
+    bench, three = Bench(participants), Bench(contenders.create_three_host_setups(selection))
+    many, site = Bench(contenders.create_scaling_setups()), Bench(contenders.create_lab_setups())
     start = time.monotonic()
     try:
-        need_pyinfra()
+        install_pyinfra()
         for count in sizes:
-            bench.size(count, repeat)
+            bench.run_host_count(count, repeat)
         if {*selection} & {*KINDS}:
-            three.three(repeat)
+            three.run_three_host_setups(repeat)
         if "many" in selection:
-            many.many(repeat)
+            many.run_many_instances(repeat)
         if "site" in selection:
-            site.site(repeat)
+            site.run_lab(repeat)
     except subprocess.CalledProcessError as error:
         sys.exit(f"bench: `{' '.join(map(str, error.cmd))}` failed")
     finally:
-        lab(
+        manage_hosts(
             "down",
             {
                 name: address
-                for each in [*everyone, *three.everyone, *many.everyone[:1]]
+                for each in [*participants, *three.participants, *many.participants[:1]]
                 for name, address in each.hosts(8).items()
             },
         )
     bench.failed |= three.failed | many.failed | site.failed
-    results = report.results(
+    results = report.collect_results(
         {"runs": bench, "three": three, "many": many, "site": site}, sizes, repeat, time.monotonic() - start
     )
-    is_complete = selection == [*map(str, WHOLE), *KINDS, *WIDE] and not bench.failed
-    report.write(results, field.BENCH / "results.json" if is_complete else field.STATE / "results.json", is_complete)
+    is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
+    report.write(
+        results, contenders.BENCH / "results.json" if is_complete else contenders.STATE / "results.json", is_complete
+    )
     for message in bench.failed.values():
         print(message, file=sys.stderr)
     # Print the comparison with the limits last, where it is easiest to see.
-    missed = not report.accepted(results)
+    missed = not report.check_limits(results)
     sys.exit(1 if missed or bench.failed else 0)
 
 

@@ -12,11 +12,11 @@ import time
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.walk import Scan
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
-from ansible_collections.cistern.core.plugins.module_utils.redis import local_client
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 
 job = json.loads(sys.stdin.readline())
 os.nice(10)
-client = local_client.connect(job["addresses"], job["port"], job["password"])
+client = connection.connect(job["addresses"], job["port"], job["password"])
 scan = Scan(client, job["rate"])
 started = time.perf_counter()
 statistics = Tally(job["policy"], Families(job["policy"]))

@@ -2,7 +2,7 @@
 """Measure the speed of slot migration and its effect on client latency, on the hosts of molecule/redis_cluster.
 
 In each round, `redis-cli --cluster reshard` moves slots between two primaries, and playbooks/redis_rebalance.yml moves
-the same number back. The whole playbook run is timed. A client reads random keys during both, and during an idle period.
+the same number back. The whole playbook run is timed. A client reads random keys during both, and while nothing moves.
 
 Takes ten minutes on an idle machine. A run with default options updates docs/redis-cluster.md; any other run only
 prints its results.
@@ -21,27 +21,27 @@ import threading
 import time
 from pathlib import Path
 
-import contenders as field
+import contenders
 
-sys.path.insert(0, str(field.ROOT / "tests/support"))
+sys.path.insert(0, str(contenders.ROOT / "tests/support"))
 
 import instances  # noqa: E402 - needs sys.path
 from redis.cluster import ClusterNode, RedisCluster  # noqa: E402
 
-INVENTORY = field.ROOT / "molecule/redis_cluster/inventory.yml"
-PAGE = field.ROOT / "docs/redis-cluster.md"
+INVENTORY = contenders.ROOT / "molecule/redis_cluster/inventory.yml"
+PAGE = contenders.ROOT / "docs/redis-cluster.md"
 BEGIN, END = "<!-- written by bench/slots.py -->\n", "<!-- end of what bench/slots.py writes -->"
-SLOTS, VALUE_BYTES, QUESTIONS = 2000, 100, 500
-NOTHING, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"
+SLOTS, VALUE_BYTES, REQUESTS_PER_SECOND = 2000, 100, 500
+IDLE, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"
 
 
-def hosts(verb):
-    subprocess.run([sys.executable, field.ROOT / "lab/hosts.py", verb, "-i", INVENTORY], check=True)
+def manage_hosts(operation):
+    subprocess.run([sys.executable, contenders.ROOT / "lab/hosts.py", operation, "-i", INVENTORY], check=True)
 
 
-def playbook(name, *options):
+def run_playbook(name, *options):
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", INVENTORY, f"playbooks/{name}.yml", *options]
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd=field.ROOT)
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, cwd=contenders.ROOT)
 
 
 class Cluster:
@@ -49,13 +49,17 @@ class Cluster:
 
     def __init__(self):
         self.nodes = {name: each for name, each in instances.read(INVENTORY).items() if each.role()}
-        self.some = next(iter(self.nodes.values()))
+        self.first_node = next(iter(self.nodes.values()))
         self.client = self.new_client()
         self.keys = 0
 
     def new_client(self):
-        node = ClusterNode(self.some.address, self.some.port)
-        credentials = {"username": self.some.user, "password": self.some.vars["redis_password"], **self.some.encrypted()}
+        node = ClusterNode(self.first_node.address, self.first_node.port)
+        credentials = {
+            "username": self.first_node.user,
+            "password": self.first_node.vars["redis_password"],
+            **self.first_node.encrypted(),
+        }
         return RedisCluster(startup_nodes=[node], protocol=2, **credentials)
 
     def fill(self, keys):
@@ -80,40 +84,40 @@ class Cluster:
             f"--cluster-from {ids[0]} --cluster-to {ids[1]} --cluster-slots {SLOTS}"
         )
 
-    def ask(self, migrate):
+    def request(self, migrate):
         """Read random keys while migrate() runs. Return (its duration, [GET latency]), in seconds."""
         thread = threading.Thread(target=migrate)
-        client, latencies, begun = self.new_client(), [], time.perf_counter()
+        client, latencies, started = self.new_client(), [], time.perf_counter()
         thread.start()
         while thread.is_alive():
             sent_at = time.perf_counter()
             client.get(f"user_profile:{random.randrange(self.keys)}")
             latencies.append(time.perf_counter() - sent_at)
-            time.sleep(1 / QUESTIONS)
-        return time.perf_counter() - begun, latencies
+            time.sleep(1 / REQUESTS_PER_SECOND)
+        return time.perf_counter() - started, latencies
 
 
 def measure(cluster, rounds):
     """Return {method: ([duration], [GET latency])}, in seconds."""
-    results = {method: ([], []) for method in (NOTHING, RESHARD, REBALANCE)}
+    results = {method: ([], []) for method in (IDLE, RESHARD, REBALANCE)}
     moves = {
-        NOTHING: lambda: time.sleep(10),
+        IDLE: lambda: time.sleep(10),
         RESHARD: cluster.reshard,
-        REBALANCE: lambda: playbook("redis_rebalance", "-e", "redis_rebalance=feed"),
+        REBALANCE: lambda: run_playbook("redis_rebalance", "-e", "redis_rebalance=feed"),
     }
     for _round in range(rounds):
         for method, move in moves.items():
-            seconds, latencies = cluster.ask(move)
+            seconds, latencies = cluster.request(move)
             results[method][0].append(seconds)
             results[method][1].extend(latencies)
     return results
 
 
-def markdown(found, keys, rounds):
+def format_markdown(results, keys, rounds):
     moved = keys * SLOTS / 16384
     lines = ["| Method | Keys moved/s | Mean GET latency | p99 GET latency |", "|---|---:|---:|---:|"]
-    for method, (seconds, latencies) in found.items():
-        speed = "" if method == NOTHING else f"{moved / statistics.median(seconds):,.0f}"
+    for method, (seconds, latencies) in results.items():
+        speed = "" if method == IDLE else f"{moved / statistics.median(seconds):,.0f}"
         p99 = statistics.quantiles(latencies, n=100)[98]
         lines.append(f"| {method} | {speed} | {statistics.mean(latencies) * 1e3:.2f} ms | {p99 * 1e3:.2f} ms |")
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / (1 << 30)
@@ -132,19 +136,19 @@ def main():
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--keep", action="store_true", help="keep the hosts after the run")
-    told = parser.parse_args()
+    args = parser.parse_args()
     try:
-        hosts("up")
-        playbook("redis")
+        manage_hosts("up")
+        run_playbook("redis")
         cluster = Cluster()
-        cluster.fill(told.keys)
-        text = markdown(measure(cluster, told.rounds), told.keys, told.rounds)
+        cluster.fill(args.keys)
+        text = format_markdown(measure(cluster, args.rounds), args.keys, args.rounds)
         instances.close(cluster.nodes)
     finally:
-        if not told.keep:
-            hosts("down")
+        if not args.keep:
+            manage_hosts("down")
     print(f"\n{text}")
-    if told == parser.parse_args([]):
+    if args == parser.parse_args([]):
         before, _begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)
         PAGE.write_text(before + BEGIN + text + END + rest.partition(END)[2], encoding="utf-8")
 

@@ -23,26 +23,28 @@ FAMILY = {"key": "bench_warm:{user_id}", "type": "string", "ttl": 1800, "jitter"
 MIN_KEYS_PER_CPU_SECOND = 50_000
 
 
-def lines(path, count):
+def write_rows(path, count):
     with open(path, "w", encoding="utf-8") as file:
         for number in range(count):
             value = json.dumps({"id": number, "name": f"user{number}", "bio": "x" * 60})
             file.write(json.dumps({"user_id": number, "value": value}) + "\n")
 
 
-def fill(job, folder, label):
-    began, cpu_started = time.monotonic(), time.process_time()
-    [report] = warm_job.run(job, folder)["reports"]
-    seconds, cpu_seconds = time.monotonic() - began, time.process_time() - cpu_started
+def measure_warming(job, directory, label):
+    started, cpu_started = time.monotonic(), time.process_time()
+    [report] = warm_job.run(job, directory)["reports"]
+    seconds, cpu_seconds = time.monotonic() - started, time.process_time() - cpu_started
     done = report["written"] + report["kept"]
     assert report["state"] == "done", report
-    print(f"{label}: {done} keys in {seconds:.1f} s ({done / seconds:,.0f} keys/s); CPU time {cpu_seconds:.1f} s ", end="")
+    print(
+        f"{label}: {done} keys in {seconds:.1f} s ({done / seconds:,.0f} keys/s); CPU time {cpu_seconds:.1f} s ", end=""
+    )
     print(f"({done / cpu_seconds:,.0f} keys per CPU second)")
     if done / cpu_seconds < MIN_KEYS_PER_CPU_SECOND:
         sys.exit(f"Throughput is below the limit of {MIN_KEYS_PER_CPU_SECOND:,} keys per CPU second.")
 
 
-def drop(job, count):
+def delete_keys(job, count):
     with warm_job.connect(job) as connection:
         for first in range(0, count, 1000):
             connection.call("UNLINK", *[f"bench_warm:{number}" for number in range(first, min(first + 1000, count))])
@@ -53,13 +55,13 @@ def main():
     parser.add_argument("--host")
     parser.add_argument("--port", type=int, default=6379)
     parser.add_argument("--lines", type=int, default=1_000_000)
-    told = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="cistern-bench-") as folder, LocalNetwork() as network:
-        path = os.path.join(folder, "rows.jsonl")
-        lines(path, told.lines)
+    args = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="cistern-bench-") as directory, LocalNetwork() as network:
+        path = os.path.join(directory, "rows.jsonl")
+        write_rows(path, args.lines)
         job = {
-            "host": told.host,
-            "port": told.port,
+            "host": args.host,
+            "port": args.port,
             "password": os.environ.get("REDISCLI_AUTH", ""),
             "families": {"bench_warm": {**FAMILY, "warm": {"path": path}}},
             "database": {},
@@ -69,12 +71,12 @@ def main():
         if not job["host"]:
             server = start_server(network)
             job.update(host=server.address, port=server.port, password=server.password)
-        drop(job, told.lines)
+        delete_keys(job, args.lines)
         try:
-            fill(job, folder, "Empty cache")
-            fill(job, folder, "Warm cache")
+            measure_warming(job, directory, "Empty cache")
+            measure_warming(job, directory, "Warm cache")
         finally:
-            drop(job, told.lines)
+            delete_keys(job, args.lines)
 
 
 if __name__ == "__main__":

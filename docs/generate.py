@@ -7,57 +7,57 @@ docs/generate.py --check    write nothing; list outdated files and exit with sta
 
 import sys
 
-from generator.app_env import baseline
-from generator.cache import families
-from generator.changelog import changelog
-from generator.codes import codes
+from generator.app_env import render_default_keys
+from generator.cache import render_default_policy
+from generator.changelog import render_changelog
+from generator.codes import render_codes
 from generator.dashboards import dashboards
-from generator.directives import directives
-from generator.modules import filters, modules
-from generator.settings import settings
+from generator.directives import render_directives
+from generator.modules import render_filters, render_modules
+from generator.settings import render_settings
 from generator.sources import ROOT
-from generator.variables import variables
+from generator.variables import render_variables
 
 
-def pages():
+def render_pages():
     """Return {file name: Markdown} for docs/reference/."""
     return {
-        "redis.md": variables("redis"),
-        "redis-directives.md": directives(),
-        "citus.md": variables("citus") + settings(),
-        "cache.md": variables("cache") + families(),
-        "app-env.md": variables("app_env") + baseline(),
-        "app-example.md": variables("app_example"),
-        "doctor.md": variables("doctor"),
-        "monitoring.md": variables("monitoring"),
-        "firewall.md": variables("firewall"),
-        "health.md": variables("health"),
-        "modules.md": modules(),
-        "codes.md": codes(),
-        "filters.md": filters(),
+        "redis.md": render_variables("redis"),
+        "redis-directives.md": render_directives(),
+        "citus.md": render_variables("citus") + render_settings(),
+        "cache.md": render_variables("cache") + render_default_policy(),
+        "app-env.md": render_variables("app_env") + render_default_keys(),
+        "app-example.md": render_variables("app_example"),
+        "doctor.md": render_variables("doctor"),
+        "monitoring.md": render_variables("monitoring"),
+        "firewall.md": render_variables("firewall"),
+        "health.md": render_variables("health"),
+        "modules.md": render_modules(),
+        "codes.md": render_codes(),
+        "filters.md": render_filters(),
     }
 
 
-def stale_of(folder, files):
+def find_outdated(directory, files):
     """Return the names of missing, outdated and extra files in a directory, given {name: expected content}."""
-    folder.mkdir(parents=True, exist_ok=True)
-    existing = {path.name: path.read_text(encoding="utf-8") for path in folder.iterdir()}
+    directory.mkdir(parents=True, exist_ok=True)
+    existing = {path.name: path.read_text(encoding="utf-8") for path in directory.iterdir()}
     return sorted(name for name in {*existing, *files} if existing.get(name) != files.get(name))
 
 
 def main():
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(__doc__.strip())
-    generated = {ROOT / "docs/reference": pages(), ROOT / "roles/monitoring/files/dashboards": dashboards()}
-    changes, changelog_path = changelog(), ROOT / "CHANGELOG.md"
+    generated = {ROOT / "docs/reference": render_pages(), ROOT / "roles/monitoring/files/dashboards": dashboards()}
+    changes, changelog_path = render_changelog(), ROOT / "CHANGELOG.md"
     if sys.argv[1:]:
-        stale = [name for folder, files in generated.items() for name in stale_of(folder, files)]
+        stale = [name for directory, files in generated.items() for name in find_outdated(directory, files)]
         stale += [changelog_path.name] if changelog_path.read_text(encoding="utf-8") != changes else []
         sys.exit(f"Generated files are out of date: {', '.join(stale)}. Run `make docs`." if stale else 0)
-    for folder, files in generated.items():
-        folder.mkdir(parents=True, exist_ok=True)
+    for directory, files in generated.items():
+        directory.mkdir(parents=True, exist_ok=True)
         for name, text in files.items():
-            (folder / name).write_text(text, encoding="utf-8")
+            (directory / name).write_text(text, encoding="utf-8")
     changelog_path.write_text(changes, encoding="utf-8")
 
 

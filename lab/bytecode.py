@@ -11,22 +11,22 @@ import marshal
 import os
 import zipimport
 
-FOLDER = "/var/cache/lab-bytecode"
+CACHE_DIRECTORY = "/var/cache/lab-bytecode"
 
 
-def kept(compile_source):
+def with_disk_cache(compile_source):
     """Wrap compile_source with an on-disk cache, which is updated only if the user can write to it."""
 
     # zipimport compiles each module twice: once to find its file name, and once to run it.
     @functools.cache
     def load_or_compile(path, source):
-        name = f"{FOLDER}/{hashlib.sha1(source).hexdigest()}"
+        name = f"{CACHE_DIRECTORY}/{hashlib.sha1(source).hexdigest()}"
         try:
             with open(name, "rb") as file:
                 return marshal.load(file)
         except OSError:
             code = compile_source(path, source)
-        if os.access(FOLDER, os.W_OK):
+        if os.access(CACHE_DIRECTORY, os.W_OK):
             with open(f"{name}.{os.getpid()}", "wb") as file:
                 marshal.dump(code, file)
             os.rename(file.name, name)
@@ -35,4 +35,4 @@ def kept(compile_source):
     return load_or_compile
 
 
-zipimport._compile_source = kept(zipimport._compile_source)
+zipimport._compile_source = with_disk_cache(zipimport._compile_source)

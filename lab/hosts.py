@@ -50,7 +50,7 @@ def podman(*command, check=True):
     return run(LAB / "podman", *command, check=check)
 
 
-def suite_of(host_vars):
+def select_suite(host_vars):
     """Return a host's release codename, or "" for this machine's. LAB_SUITE replaces Debian 12 and the default."""
     suite = host_vars.get("lab_suite", "")
     is_replaceable = suite in ("", "bookworm") and not host_vars.get("lab_os_release")
@@ -80,7 +80,7 @@ def read_inventory(path):
                 "name": f"cistern-{variables['lab_network']}-{names[0]}",
                 "names": names,
                 "address": address,
-                "suite": suite_of(variables),
+                "suite": select_suite(variables),
                 "os_release": variables.get("lab_os_release", ""),
                 "memory": variables.get("lab_memory", ""),
                 "keeps_bytecode": variables.get("lab_keeps_bytecode", False),
@@ -89,7 +89,7 @@ def read_inventory(path):
     return variables["lab_network"], variables["lab_subnet"], machines
 
 
-def containers(network=None):
+def list_containers(network=None):
     """Return {name: {recipe, state}} for the lab containers of one network, or of all networks."""
     label = f"cistern.network={network}" if network else "cistern.network"
     found = json.loads(podman("ps", "--all", "--filter", f"label={label}", "--format", "json") or "[]")
@@ -137,7 +137,7 @@ def wait_until_ready(machine):
     state = ""
     while time.monotonic() < deadline:
         state = subprocess.run(command, capture_output=True, text=True).stdout.strip()
-        if state in ("running", "degraded") and ssh_answers(machine["address"]):
+        if state in ("running", "degraded") and is_ssh_ready(machine["address"]):
             return state
         time.sleep(0.2)
     raise LabError(
@@ -146,7 +146,7 @@ def wait_until_ready(machine):
     )
 
 
-def ssh_answers(address):
+def is_ssh_ready(address):
     try:
         with socket.create_connection((address, 22), timeout=2) as connection:
             return connection.recv(64).startswith(b"SSH-")
@@ -163,7 +163,7 @@ def raise_inotify_limit():
         print(f"Raised fs.inotify.max_user_instances to {INOTIFY_INSTANCES} until the next reboot")
 
 
-def make_image(suite):
+def build_image(suite):
     """Return the image name for a release. Building a missing image takes about a minute."""
     done = subprocess.run([LAB / "image", *([suite] if suite else [])], stdout=subprocess.PIPE, text=True)
     if done.returncode:
@@ -175,11 +175,11 @@ def up(path):
     network, subnet, machines = read_inventory(path)
     suites = {machine["suite"] for machine in machines}
     with ThreadPoolExecutor() as pool:
-        images = dict(zip(suites, pool.map(make_image, suites), strict=True))
+        images = dict(zip(suites, pool.map(build_image, suites), strict=True))
     for machine in machines:
         machine["image"] = images[machine["suite"]]
     raise_inotify_limit()
-    existing = containers(network)
+    existing = list_containers(network)
     obsolete = set(existing) - {machine["name"] for machine in machines}
     if obsolete:
         podman("rm", "--force", "--time", "0", *obsolete)
@@ -193,7 +193,7 @@ def up(path):
 
 
 def show(path):
-    existing = containers()
+    existing = list_containers()
     _, _, machines = read_inventory(path)
     for machine in machines:
         state = existing.get(machine["name"], {"state": "not created"})["state"]
@@ -212,7 +212,7 @@ def show(path):
 
 def down(path, images):
     network = read_inventory(path)[0] if path else None
-    names = list(containers(network))
+    names = list(list_containers(network))
     if names:
         podman("rm", "--force", "--time", "0", *names)
     networks = podman("network", "ls", "--quiet", "--filter", "label=cistern.lab=network").split()

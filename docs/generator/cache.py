@@ -1,7 +1,7 @@
 """Generate the tables of default key families, TTLs and invalidation rules for the cache role."""
 
-from generator.markdown import code, table
-from generator.sources import load
+from generator.markdown import format_code, format_table
+from generator.sources import load_yaml
 
 FAMILIES = """
 # Default key families
@@ -18,16 +18,16 @@ Each event deletes the keys that match its patterns. `*` matches any characters.
 """
 
 
-def families():
-    baseline = load("plugins/plugin_utils/cache/data/baseline.yml")
+def render_default_policy():
+    baseline = load_yaml("plugins/plugin_utils/cache/data/baseline.yml")
     ttls, events = baseline["cache_ttls"], baseline["cache_events"]
     key_families = baseline["cache_families"]
     rows = [
         (
             f"`{name}`",
             each["description"],
-            code(each["key"]),
-            lives(each["ttl"], ttls),
+            format_code(each["key"]),
+            format_ttl(each["ttl"], ttls),
             f"{each['jitter']} %",
             each["type"],
         )
@@ -35,21 +35,21 @@ def families():
     ]
     return (
         FAMILIES
-        + table(("Family", "Description", "Key", "TTL", "Jitter", "Type"), *rows)
+        + format_table(("Family", "Description", "Key", "TTL", "Jitter", "Type"), *rows)
         + "\n# Default TTLs\n\n"
-        + table(("Name", "Seconds"), *((f"`{name}`", code(seconds)) for name, seconds in ttls.items()))
+        + format_table(("Name", "Seconds"), *((f"`{name}`", format_code(seconds)) for name, seconds in ttls.items()))
         + EVENTS
-        + table(("Event", "Arguments", "Family", "Deleted keys"), *dropped(events, key_families))
+        + format_table(("Event", "Arguments", "Family", "Deleted keys"), *build_invalidation_rows(events, key_families))
     )
 
 
-def lives(ttl, ttls):
+def format_ttl(ttl, ttls):
     return f"{ttls[ttl]} s, `{ttl}`" if ttl in ttls else f"{ttl} s"
 
 
-def dropped(events, found):
+def build_invalidation_rows(events, key_families):
     for event, arguments in events.items():
-        for name, family in found.items():
+        for name, family in key_families.items():
             patterns = family["invalidated_by"].get(event)
             if patterns:
-                yield f"`{event}`", " ".join(arguments), f"`{name}`", " ".join(map(code, patterns))
+                yield f"`{event}`", " ".join(arguments), f"`{name}`", " ".join(map(format_code, patterns))

@@ -29,6 +29,6 @@ def code_sources():
     return dict(sorted(found.items()))
 
 
-def codes():
+def render_codes():
     rows = [f"| `{code}` | {', '.join(f'`{path}`' for path in paths)} |\n" for code, paths in code_sources().items()]
     return HEADER + "".join(rows)

@@ -3,16 +3,16 @@
 import re
 import sys
 
-from generator.markdown import HEADER, code, table
-from generator.sources import assigned, load, text_of
+from generator.markdown import HEADER, format_code, format_table
+from generator.sources import load_yaml, read_constants, read_text
 
 DATA = "plugins/plugin_utils/redis/data/directives.yml"
 DIRECTIVES = """# redis.conf directives
 
-These directives can be set in `redis_config`, `redis_group_config` and `redis_host_config`. Values use redis.conf syntax.
-Use YAML booleans for yes and no, a list for a repeatable directive, `null` to remove a directive, and `''` for an empty
-value. *Default* is the server's built-in value. *Applied* shows how a change takes effect: `live` on the running server,
-or by a `restart`.
+These directives can be set in `redis_config`, `redis_group_config` and `redis_host_config`. Values use redis.conf
+syntax. Use YAML booleans for yes and no, a list for a repeatable directive, `null` to remove a directive, and `''` for
+an empty value. *Default* is the server's built-in value. *Applied* shows how a change takes effect: `live` on the
+running server, or by a `restart`.
 
 """
 # The keys of a directives.yml entry that this page can render. An unknown key stops generation.
@@ -41,69 +41,86 @@ NOTES = {
 }
 
 
-def at_versions(value, show):
+def format_by_version(value, format_value):
     """Format a schema value, which may be a {version: value} mapping, with `format_value`."""
     if not isinstance(value, dict):
-        return show(value)
+        return format_value(value)
     (_first, base_value), *later = value.items()
-    parts = [f"{'Valkey' if version == 'valkey' else 'from ' + version}: {show(one)}" for version, one in later]
-    return "; ".join([show(base_value), *parts])
+    parts = [f"{'Valkey' if version == 'valkey' else 'from ' + version}: {format_value(one)}" for version, one in later]
+    return "; ".join([format_value(base_value), *parts])
 
 
-def value_of(entry):
+def describe_value(entry):
     """Describe a directive's type, choices and range."""
     parts = [entry["type"]]
     if "values" in entry:
         choices = entry["values"]
-        parts.append(at_versions(choices, lambda one: code(one) if isinstance(one, str) else " ".join(map(code, one))))
-    for key, say in (("count", "{} values"), ("min", "at least {}"), ("max", "at most {}")):
+        parts.append(
+            format_by_version(
+                choices, lambda one: format_code(one) if isinstance(one, str) else " ".join(map(format_code, one))
+            )
+        )
+    for key, template in (("count", "{} values"), ("min", "at least {}"), ("max", "at most {}")):
         if key in entry:
-            parts.append(at_versions(entry[key], lambda one, say=say: "no limit" if one is None else say.format(one)))
+            parts.append(
+                format_by_version(
+                    entry[key], lambda one, template=template: "no limit" if one is None else template.format(one)
+                )
+            )
     return ", ".join(parts)
 
 
-def change_of(live):
+def describe_change(live):
     if isinstance(live, str):
         return f"live since {live}; restart in earlier versions"
-    return at_versions(live, lambda one: "live" if one else "restart")
+    return format_by_version(live, lambda one: "live" if one else "restart")
 
 
-def versions_of(entry):
+def describe_versions(entry):
     if entry.get("valkey") == "only":
         return "Valkey only"
     parts = [f"{word} {entry[key]}" for key, word in (("since", "from"), ("until", "up to")) if key in entry]
     return " ".join(parts) + (", and Valkey" if entry.get("valkey") else "")
 
 
-def rows_of(schema):
+def build_rows(schema):
     for name, entry in schema.items():
         if set(entry) - KEYS:
             sys.exit(f"{DATA}: {name} has unsupported keys: {', '.join(sorted(set(entry) - KEYS))}. Extend {__file__}.")
         if "alias" in entry:
-            yield f"`{name}`", f"alias of `{entry['alias']}`", "", "", versions_of(entry), ""
+            yield f"`{name}`", f"alias of `{entry['alias']}`", "", "", describe_versions(entry), ""
         else:
-            default = at_versions(entry["default"], code) if "default" in entry else "none"
+            default = format_by_version(entry["default"], format_code) if "default" in entry else "none"
             notes = ", ".join(note for key, note in NOTES.items() if entry.get(key))
-            yield f"`{name}`", value_of(entry), default, change_of(entry["live"]), versions_of(entry), notes
+            yield (
+                f"`{name}`",
+                describe_value(entry),
+                default,
+                describe_change(entry["live"]),
+                describe_versions(entry),
+                notes,
+            )
 
 
-def types_of(text):
+def extract_types(text):
     """Extract the type descriptions from the schema's header comment, starting at "Types of one argument:"."""
     found = re.search(r"^# Types of one argument:.*?(?=^#?\n)", text, re.MULTILINE | re.DOTALL)
     return re.sub(r"^# ?", "", found[0], flags=re.MULTILINE).strip()
 
 
-def directives():
-    schema = load(DATA)["__redis_directives"]
-    baseline = load("roles/redis/vars/main/baseline.yml")["__redis_baseline"]
-    computed = assigned("plugins/plugin_utils/redis/variables.py")["COMPUTED"]
+def render_directives():
+    schema = load_yaml(DATA)["__redis_directives"]
+    baseline = load_yaml("roles/redis/vars/main/baseline.yml")["__redis_baseline"]
+    computed = read_constants("plugins/plugin_utils/redis/variables.py")["COMPUTED"]
     return (
         HEADER.format(DATA)
         + DIRECTIVES
         + "## Baseline\n\nThe role writes these values unless the inventory overrides them.\n\n"
-        + table(("Directive", "Value"), *((f"`{name}`", code(value)) for name, value in baseline.items()))
+        + format_table(("Directive", "Value"), *((f"`{name}`", format_code(value)) for name, value in baseline.items()))
         + "\n## Managed directives\n\nThe role or the server manages these directives. Setting one is an error.\n\n"
-        + table(("Directive", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items())))
-        + f"\n## Types\n\n```text\n{types_of(text_of(DATA))}\n```\n\n## All directives\n\n"
-        + table(("Directive", "Value", "Default", "Applied", "Redis versions", "Notes"), *rows_of(schema))
+        + format_table(
+            ("Directive", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items()))
+        )
+        + f"\n## Types\n\n```text\n{extract_types(read_text(DATA))}\n```\n\n## All directives\n\n"
+        + format_table(("Directive", "Value", "Default", "Applied", "Redis versions", "Notes"), *build_rows(schema))
     )

@@ -1,35 +1,35 @@
 """Generate the reference of the collection's modules and filters."""
 
 import yaml
-from generator.markdown import HEADER, options, prose, table
-from generator.sources import ROOT, assigned, documentation, load
+from generator.markdown import HEADER, build_option_rows, convert_markup, format_table
+from generator.sources import ROOT, documentation, load_yaml, read_constants
 
 
-def modules():
+def render_modules():
     text = HEADER.format("plugins/modules/") + "# cistern.core modules\n"
     for path in sorted((ROOT / "plugins/modules").glob("*.py")):
-        found = assigned(path)
+        found = read_constants(path)
         spec, returned = documentation(path), yaml.safe_load(found["RETURN"])
-        text += _entry(spec["module"], spec, found["EXAMPLES"])
-        rows = [(f"`{name}`", value["type"], prose(value["description"])) for name, value in returned.items()]
+        text += _render_plugin(spec["module"], spec, found["EXAMPLES"])
+        rows = [(f"`{name}`", value["type"], convert_markup(value["description"])) for name, value in returned.items()]
         if rows:
-            text += "\nReturns:\n\n" + table(("Name", "Type", "Description"), *rows)
+            text += "\nReturns:\n\n" + format_table(("Name", "Type", "Description"), *rows)
     return text
 
 
-def filters():
+def render_filters():
     text = HEADER.format("plugins/filter/") + "# cistern.core filters\n"
     for path in sorted((ROOT / "plugins/filter").glob("*.yml")):
-        found = load(path)
+        found = load_yaml(path)
         spec, returned = found["DOCUMENTATION"], found["RETURN"]["_value"]
-        text += _entry(spec["name"], spec, found["EXAMPLES"])
+        text += _render_plugin(spec["name"], spec, found["EXAMPLES"])
         sample = yaml.safe_dump(returned["sample"], sort_keys=False, allow_unicode=True).removesuffix("...\n")
-        text += f"\nReturns ({returned['type']}): {prose(returned['description'])}\n\n```yaml\n{sample}```\n"
+        text += f"\nReturns ({returned['type']}): {convert_markup(returned['description'])}\n\n```yaml\n{sample}```\n"
     return text
 
 
-def _entry(name, spec, examples):
-    text = f"\n## {name}\n\n{spec['short_description']}.\n\n{prose(spec['description'])}\n\n"
+def _render_plugin(name, spec, examples):
+    text = f"\n## {name}\n\n{spec['short_description']}.\n\n{convert_markup(spec['description'])}\n\n"
     if spec.get("options"):
-        text += table(("Option", "Type and default", "Description"), *options(spec["options"])) + "\n"
+        text += format_table(("Option", "Type and default", "Description"), *build_option_rows(spec["options"])) + "\n"
     return text + f"```yaml\n{examples.strip()}\n```\n"

@@ -1,7 +1,7 @@
 """Generate the reference of the PostgreSQL and Citus settings of the citus role."""
 
-from generator.markdown import code, table
-from generator.sources import assigned, load, run
+from generator.markdown import format_code, format_table
+from generator.sources import import_file, load_yaml, read_constants
 
 MACHINES = {
     "4 GB, 2 cores, 3 nodes": ({"memory_mb": 4096, "cores": 2}, 3),
@@ -19,7 +19,7 @@ setting, and `''` for an empty value. PostgreSQL validates the new configuration
 The role writes these values unless the inventory overrides them. Memory settings depend on the host's RAM, worker
 processes on its cores, and connection limits on the number of nodes. `max_connections` is `citus_client_connections`
 ({clients} in this table), plus `citus.max_shared_pool_size` for each node, plus `superuser_reserved_connections`. The
-node count is rounded up to {room}, or to twice or four times that and so on, so adding a node rarely restarts the others.
+node count is rounded up to {room} times a power of two, so adding a node rarely requires a restart of the others.
 
 """
 COMPUTED = """
@@ -38,30 +38,34 @@ PostgreSQL accepts any name that contains a dot, so the role validates `citus.*`
 """
 
 
-def settings():
+def render_settings():
     """Return the sections that follow the variables on the citus role's page."""
-    pure = run("plugins/module_utils/citus/server/settings.py")
-    options = load("roles/citus/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
+    module = import_file("plugins/module_utils/citus/server/settings.py")
+    options = load_yaml("roles/citus/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     clients = options["citus_client_connections"]["default"]
-    computed = assigned("plugins/plugin_utils/citus/inventory.py")["COMPUTED"]
-    known = load("plugins/plugin_utils/citus/data/settings.yml")["__citus_settings"]
-    since = ", ".join(f"{major}.{minor}" for major, minor in sorted(pure.PLUGIN_LIST_SINCE.items()))
+    computed = read_constants("plugins/plugin_utils/citus/inventory.py")["COMPUTED"]
+    known = load_yaml("plugins/plugin_utils/citus/data/settings.yml")["__citus_settings"]
+    since = ", ".join(f"{major}.{minor}" for major, minor in sorted(module.PLUGIN_LIST_SINCE.items()))
     return (
-        BASELINE.format(clients=clients, room=pure.LEAST_ROOM)
-        + table(("Setting", *MACHINES), *outcome(pure, clients))
+        BASELINE.format(clients=clients, room=module.LEAST_ROOM)
+        + format_table(("Setting", *MACHINES), *build_baseline_rows(module, clients))
         + COMPUTED.format(since=since)
-        + table(("Setting", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items())))
+        + format_table(
+            ("Setting", "What to do instead"), *((f"`{name}`", remedy) for name, remedy in sorted(computed.items()))
+        )
         + NAMES
-        + table(("Setting", "Citus versions"), *((f"`{name}`", versions_of(rule)) for name, rule in known.items()))
+        + format_table(
+            ("Setting", "Citus versions"), *((f"`{name}`", describe_versions(rule)) for name, rule in known.items())
+        )
     )
 
 
-def outcome(pure, clients):
+def build_baseline_rows(module, clients):
     """Return the baseline as table rows, with one column for each of MACHINES."""
-    columns = [pure.baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
-    return [(f"`{name}`", *(code(column[name]) for column in columns)) for name in columns[0]]
+    columns = [module.baseline(machine, {"nodes": nodes, "clients": clients}) for machine, nodes in MACHINES.values()]
+    return [(f"`{name}`", *(format_code(column[name]) for column in columns)) for name in columns[0]]
 
 
-def versions_of(rule):
+def describe_versions(rule):
     templates = {"since": "from {}", "until": "before {}"}
     return ", ".join(template.format(rule[key]) for key, template in templates.items() if key in rule)

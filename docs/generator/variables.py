@@ -1,21 +1,21 @@
 """Generate the variable reference of a role from its argument specification."""
 
-from generator.markdown import HEADER, facts, options, prose, table
-from generator.sources import load
+from generator.markdown import HEADER, build_option_rows, convert_markup, format_table, summarize_option
+from generator.sources import load_yaml
 
 
-def variables(role):
+def render_variables(role):
     path = f"roles/{role}/meta/argument_specs.yml"
-    specs = load(path)["argument_specs"]
-    text = HEADER.format(path) + f"# Variables of the {role} role\n\n{prose(specs['main']['description'])}\n"
-    text += "".join(variable(name, option) for name, option in specs["main"]["options"].items())
+    specs = load_yaml(path)["argument_specs"]
+    text = HEADER.format(path) + f"# Variables of the {role} role\n\n{convert_markup(specs['main']['description'])}\n"
+    text += "".join(render_variable(name, option) for name, option in specs["main"]["options"].items())
     for entry_point in (spec for name, spec in specs.items() if name != "main"):
-        text += f"\n# {entry_point['short_description']}\n\n{prose(entry_point['description'])}\n"
-        text += "".join(variable(name, option) for name, option in entry_point["options"].items())
+        text += f"\n# {entry_point['short_description']}\n\n{convert_markup(entry_point['description'])}\n"
+        text += "".join(render_variable(name, option) for name, option in entry_point["options"].items())
     return text
 
 
-def variable(name, option):
-    text = f"\n## {name}\n\n{facts(option)}\n\n{prose(option['description'])}\n"
-    inner = list(options(option.get("options", {})))
-    return text + ("\n" + table(("Key", "Type and default", "Description"), *inner) if inner else "")
+def render_variable(name, option):
+    text = f"\n## {name}\n\n{summarize_option(option)}\n\n{convert_markup(option['description'])}\n"
+    inner = list(build_option_rows(option.get("options", {})))
+    return text + ("\n" + format_table(("Key", "Type and default", "Description"), *inner) if inner else "")

@@ -9,7 +9,7 @@ import psycopg
 from app.settings import Settings
 
 MISSING = "SELECT count(*) FROM unnest(%s::text[]) AS name WHERE to_regclass(name) IS NULL"
-CLOSED = """SELECT format('ALTER TABLE %%s OWNER TO %%I', name, current_user)
+INACCESSIBLE = """SELECT format('ALTER TABLE %%s OWNER TO %%I', name, current_user)
             FROM unnest(%s::text[]) AS name JOIN pg_class ON oid = to_regclass(name)
             WHERE NOT has_table_privilege(oid, 'SELECT') OR NOT has_table_privilege(oid, 'UPDATE')"""
 
@@ -19,9 +19,9 @@ try:
     with psycopg.connect(Settings().database_url.get_secret_value(), autocommit=True) as connection:
         # Another host may be migrating too. The lock is held until the connection closes.
         connection.execute("SELECT pg_advisory_lock(hashtext('migrate'))")
-        if closed := connection.execute(CLOSED, [tables]).fetchall():
+        if closed := connection.execute(INACCESSIBLE, [tables]).fetchall():
             sys.exit(
-                "[APP_TABLES_WRONG_OWNER] The application cannot access tables that another role owns. To fix this, run: "
+                "[APP_TABLES_WRONG_OWNER] The application cannot access tables owned by another role. Run: "
                 f"{'; '.join(row[0] for row in closed)}"
             )
         if connection.execute(MISSING, [tables]).fetchone()[0]:

@@ -38,7 +38,7 @@ def run(*command, cwd=None):
     return subprocess.run(command, cwd=cwd, check=True, capture_output=True, text=True).stdout
 
 
-def headers(work, postgresql):
+def find_headers(work, postgresql):
     """Return the directory of the server headers. Extract them if needed, because their package depends on LLVM."""
     found = Path(f"/usr/include/postgresql/{postgresql}/server")
     if found.is_dir():
@@ -60,14 +60,14 @@ def compile_library(sources, include, version, extension, target):
     run("gcc", *flags, sources / "citus.c", "-o", target)
 
 
-def number(version):
+def parse_version(version):
     return [int(part) for part in version.replace("-", ".").split(".")]
 
 
-def scripts(sources, name, version):
+def read_scripts(sources, name, version):
     """Yield (file name, SQL) for the extension scripts up to `version`. A directory's files form one script."""
     for path in sources.glob(f"{name}--*"):
-        if number(path.name.removesuffix(".sql").split("--")[-1]) <= number(version):
+        if parse_version(path.name.removesuffix(".sql").split("--")[-1]) <= parse_version(version):
             parts = sorted(path.iterdir()) if path.is_dir() else [path]
             yield f"{path.name.removesuffix('.sql')}.sql", "\n".join(part.read_text(encoding="utf-8") for part in parts)
 
@@ -79,13 +79,13 @@ def build(sources, include, work, output, version, postgresql):
     library = root / f"usr/lib/postgresql/{postgresql}/lib"
     share = root / f"usr/share/postgresql/{postgresql}/extension"
     doc = root / "usr/share/doc" / package
-    for folder in (library, share, doc, root / "DEBIAN"):
-        folder.mkdir(parents=True)
+    for directory in (library, share, doc, root / "DEBIAN"):
+        directory.mkdir(parents=True)
     compile_library(sources, include, version, extension, library / "citus.so")
     for name, extension_version in (("citus", extension), ("citus_columnar", columnar)):
         control = (sources / f"{name}.control").read_text(encoding="utf-8")
         (share / f"{name}.control").write_text(control.replace("@VERSION@", extension_version), encoding="utf-8")
-        for script, text in scripts(sources, name, extension_version):
+        for script, text in read_scripts(sources, name, extension_version):
             (share / script).write_text(text, encoding="utf-8")
     (doc / "NOTICE").write_text(NOTICE, encoding="utf-8")
     (root / "DEBIAN/control").write_text(
@@ -101,9 +101,9 @@ def build(sources, include, work, output, version, postgresql):
 
 
 def main(sources, output, postgresql):
-    with tempfile.TemporaryDirectory() as folder:
-        work = Path(folder)
-        include = headers(work, postgresql)
+    with tempfile.TemporaryDirectory() as directory:
+        work = Path(directory)
+        include = find_headers(work, postgresql)
         for version in RELEASES:
             build(sources, include, work, output, version, postgresql)
 

@@ -7,7 +7,7 @@ import time
 import instances
 import nodes
 from chatting import Chatting
-from deployment import Watched
+from deployment import SentinelDeployment
 from event import NO_GAP, SWITCHOVER, Events
 from inventory import host_vars_of
 from write_ledger import Errors, Write, gaps, gather
@@ -17,12 +17,12 @@ event = EVENTS.event
 # Each pair has one writer and two readers.
 PAIRS = 70
 # Maximum write downtime in seconds for a clean database restart.
-RESTARTED = 15
+DATABASE_RESTART_SECONDS = 15
 # Maximum time without a cache after Sentinel has detected the loss of the primary.
 CACHE_RECOVERY_SECONDS = 4
 
 
-class People(Chatting):
+class ChatLoad(Chatting):
     """Adapts the chat users to the interface of Load. A failed request or an incorrect response fails the event."""
 
     def __exit__(self, *error):
@@ -56,7 +56,7 @@ class People(Chatting):
         return gather("", self.began, self.ended, writes, reads, 0, self.lost, Errors(self.began))
 
 
-class Platform(Watched):
+class Platform(SentinelDeployment):
     """A Sentinel deployment, a Citus cluster, and the application on two hosts."""
 
     def __init__(self, inventory, playbook):
@@ -72,22 +72,22 @@ class Platform(Watched):
         self.run()
 
     def new_load(self):
-        self.load = People(self.urls, pairs=PAIRS, pause=4)
+        self.load = ChatLoad(self.urls, pairs=PAIRS, pause=4)
         return self.load
 
     def wait_for_status(self, status):
         self.wait(f"/health to report {status}", lambda: self.load.status() == {status})
 
-    def without_cache(self):
+    def describe_cache_outage(self):
         """Describe how long the application ran without its cache."""
         return f"/health reported degraded for {self.load.spent('degraded'):.1f} s"
 
 
 @event("app-switchover", "planned Redis switchover", lost=0, gap=NO_GAP)
 def switchover(platform):
-    platform.verb("redis_failover")
+    platform.run_operation("redis_failover")
     platform.wait_for_status("ok")
-    return platform.without_cache()
+    return platform.describe_cache_outage()
 
 
 @event("app-primary-gone", "Redis primary killed (SIGKILL), kept down until failover", lost=0, gap=SWITCHOVER)
@@ -97,41 +97,43 @@ def primary_gone(platform):
     detection_seconds = platform.primary().vars["redis_sentinel_config"]["down-after-milliseconds"] / 1000
     gone(platform)
     platform.wait_for_status("ok")
-    assert platform.load.spent("degraded") <= detection_seconds + CACHE_RECOVERY_SECONDS, platform.without_cache()
-    return platform.without_cache()
+    assert platform.load.spent("degraded") <= detection_seconds + CACHE_RECOVERY_SECONDS, (
+        platform.describe_cache_outage()
+    )
+    return platform.describe_cache_outage()
 
 
 @event("app-emptied", "FLUSHALL", lost=0, gap=NO_GAP)
-def emptied(platform):
+def flush_cache(platform):
     platform.primary().direct().flushall()
 
 
 @event("app-no-redis", "all Redis servers stopped for 10 s", lost=0, gap=SWITCHOVER)
-def no_redis(platform):
+def stop_redis(platform):
     for node in platform.nodes.values():
         node.run(f"systemctl stop {node.unit}")
     time.sleep(10)
     for node in platform.nodes.values():
         node.run(f"systemctl start {node.unit}")
     platform.wait_for_status("ok")
-    return platform.without_cache()
+    return platform.describe_cache_outage()
 
 
-@event("app-database", "database restart", lost=0, gap=RESTARTED)
-def database(platform):
+@event("app-database", "database restart", lost=0, gap=DATABASE_RESTART_SECONDS)
+def restart_database(platform):
     platform.database.run(f"systemctl restart {platform.database.unit}")
     platform.wait_for_status("ok")
 
 
 @event("app-password", "Redis password rotated and reverted (`redis_rotate.yml`)", lost=0, gap=NO_GAP)
-def password(platform):
+def rotate_password(platform):
     original = next(iter(platform.nodes.values())).vars["redis_password"]
     for secret in ("another#throw-away$`x`", original):
-        platform.verb("redis_rotate", redis_password=secret, redis_rotate_seconds=5)
+        platform.run_operation("redis_rotate", redis_password=secret, redis_rotate_seconds=5)
     platform.wait_for_status("ok")
 
 
 @event("app-version", "rolling application upgrade and rollback", lost=0, gap=NO_GAP)
-def version(platform):
+def upgrade_application(platform):
     for more in ({"__app_example_dir": "/opt/next"}, None):
         assert platform.run(more).changed, "the playbook reported no changes"

@@ -19,21 +19,21 @@ class Cluster(Deployment):
         super().__init__(inventory, playbook)
         joined = str(inventory.resolve().parent / "joined.yml")
         self._joining = ["--inventory", joined]
-        self._few = self.nodes
-        self._many = {**instances.read([str(inventory), joined]), **self.nodes}
-        self.new = [node for name, node in self._many.items() if name not in self._few]
+        self._base_nodes = self.nodes
+        self._all_nodes = {**instances.read([str(inventory), joined]), **self.nodes}
+        self.new = [node for name, node in self._all_nodes.items() if name not in self._base_nodes]
         self.creating = None
 
-    def declare(self, has_joined):
+    def set_extra_shard(self, has_joined):
         """Include or exclude the extra shard in the inventory of later runs."""
         self.options = self._joining if has_joined else []
-        self.nodes = self._many if has_joined else self._few
+        self.nodes = self._all_nodes if has_joined else self._base_nodes
 
     def new_load(self):
         first_node = next(iter(self.nodes.values()))
-        endpoints = [(node.address, node.port) for node in self._few.values()]
+        endpoints = [(node.address, node.port) for node in self._base_nodes.values()]
         # Group the slots by their current owner, so that downtime is measured per shard.
-        slot_owners = None if self.flaws() else self.owners()
+        slot_owners = None if self.find_problems() else self.owners()
         credentials = {"ca": first_node.ca, "user": first_node.user, "shown": first_node.shown()}
         self.load = ClusterLoad(endpoints, first_node.vars["redis_password"], slot_owners, **credentials)
         return self.load
@@ -56,12 +56,12 @@ class Cluster(Deployment):
         """Return {slot: node ID}, as reported by each owner."""
         return {slot: view.me for view in self.views().values() for slot in view.slots}
 
-    def flaws(self):
+    def find_problems(self):
         """Return a description of each health problem; an empty list means healthy."""
         try:
             views = self.views()
             all_ids = {view.me for view in views.values()}
-            found = [f"{node} {flaw}" for node, view in views.items() for flaw in view.flaws(all_ids)]
+            found = [f"{node} {problem}" for node, view in views.items() for problem in view.find_problems(all_ids)]
             served = collections.Counter(slot for view in views.values() for slot in view.slots)
             if len(served) != SLOTS or served.total() != SLOTS:
                 found.append(f"{len(served)} slots are covered, with {served.total()} assignments in total")
@@ -75,7 +75,7 @@ class Cluster(Deployment):
         machines = collections.Counter(node.address for node in self.primaries())
         if 2 * max(machines.values()) >= machines.total():
             self.run()
-            self.wait_whole()
+            self.wait_until_healthy()
 
     def settings(self):
         """Return the Redis version and the settings that affect data loss and downtime."""
@@ -94,8 +94,8 @@ class View:
     me: str
     primary: str
     slots: set
-    has_open: bool
-    knows: dict
+    has_open_slots: bool
+    members: dict
     is_linked: bool
     is_ok: bool
 
@@ -111,19 +111,19 @@ class View:
             me=myself[0],
             primary=myself[3].strip("-"),
             slots=slots,
-            has_open=any(each.startswith("[") for each in myself[8:]),
-            knows={line[0]: line[2] for line in lines},
+            has_open_slots=any(each.startswith("[") for each in myself[8:]),
+            members={line[0]: line[2] for line in lines},
             is_linked=client.info("replication").get("master_link_status", "up") == "up",
             is_ok="cluster_state:ok" in str(client.execute_command("CLUSTER", "INFO")),
         )
 
-    def flaws(self, all_ids):
+    def find_problems(self, all_ids):
         """Yield the health problems that this node sees. `all_ids` are the IDs of all expected members."""
-        if set(self.knows) != all_ids:
-            yield f"knows {len(self.knows)} members of {len(all_ids)}"
-        if any("fail" in flags or "handshake" in flags for flags in self.knows.values()):
+        if set(self.members) != all_ids:
+            yield f"lists {len(self.members)} members of {len(all_ids)}"
+        if any("fail" in flags or "handshake" in flags for flags in self.members.values()):
             yield "cannot reach all members"
-        if self.has_open:
+        if self.has_open_slots:
             yield "has slots in the migrating or importing state"
         if not self.is_linked:
             yield "has no link to its primary"

@@ -7,11 +7,11 @@ import faults
 import redis
 from cluster import View
 from cluster_load import SLOTS
-from event import NO_GAP, Events, failover
+from event import NO_GAP, Events, failover_limit
 from events import live_change, rolling_restart
 from redis.crc import key_slot
 from redis.exceptions import RedisClusterException
-from stale import Stale
+from stale import IsolatedClient
 from waiting import wait_for
 
 EVENTS = Events()
@@ -20,23 +20,23 @@ event = EVENTS.event
 BALLAST = 5
 
 
-def with_shard(cluster):
+def ensure_shard(cluster):
     """Add the shard on the fourth machine unless it is running."""
     if not all(node.role() for node in cluster.new):
-        cluster.declare(has_joined=True)
+        cluster.set_extra_shard(has_joined=True)
         cluster.run()
-        cluster.wait_whole()
+        cluster.wait_until_healthy()
 
 
-def without_shard(cluster):
+def ensure_no_shard(cluster):
     if any(node.role() for node in cluster.new):
         remove_shard(cluster)
 
 
-def created(cluster):
+def begin_creation(cluster):
     """Remove the cluster and recreate it in the background. Return once each primary has acknowledged a write."""
-    without_shard(cluster)
-    cluster.verb("redis_remove", redis_remove_data=True)
+    ensure_no_shard(cluster)
+    cluster.run_operation("redis_remove", redis_remove_data=True)
     pool = concurrent.futures.ThreadPoolExecutor(1)
     cluster.creating = pool.submit(cluster.run)
     pool.shutdown(wait=False)
@@ -44,7 +44,9 @@ def created(cluster):
     def all_write():
         try:
             client = cluster.new_load().client()
-            return all(client.set(f"first:{{{tag}}}", 1, ex=60) for tag in tags(range(0, SLOTS, 100)).values())
+            return all(
+                client.set(f"first:{{{tag}}}", 1, ex=60) for tag in find_hash_tags(range(0, SLOTS, 100)).values()
+            )
         except (redis.RedisError, RedisClusterException, OSError):
             assert not cluster.creating.done(), f"no writes after the run: {cluster.creating.result().output}"
             return False
@@ -52,7 +54,7 @@ def created(cluster):
     cluster.wait("the first write", all_write, within=240)
 
 
-def tags(slots):
+def find_hash_tags(slots):
     """Return {slot: a hash tag that maps to it}."""
     wanted, found, number = set(slots), {}, 0
     while len(found) < len(wanted):
@@ -63,49 +65,49 @@ def tags(slots):
     return found
 
 
-@event("cluster-create", "cluster creation, measured from the first write", lost=0, gap=NO_GAP, before=created)
+@event("cluster-create", "cluster creation, measured from the first write", lost=0, gap=NO_GAP, before=begin_creation)
 def create(cluster):
     cluster.creating.result()
 
 
-@event("cluster-add-shard", "shard added", lost=0, gap=NO_GAP, before=without_shard)
+@event("cluster-add-shard", "shard added", lost=0, gap=NO_GAP, before=ensure_no_shard)
 def add_shard(cluster):
     before = cluster.owners()
-    with_shard(cluster)
-    return f"{moved(before, cluster.owners())} slots moved"
+    ensure_shard(cluster)
+    return f"{count_moved_slots(before, cluster.owners())} slots moved"
 
 
-def moved(before, after):
+def count_moved_slots(before, after):
     return sum(after[slot] != owner for slot, owner in before.items())
 
 
 @event("cluster-reshard", "a third of the slots moved: rebalance by keys, then by slots", lost=0, gap=NO_GAP)
 def reshard(cluster):
     primary = next(iter(cluster.primaries()))
-    keys = [f"ballast:{{{tag}}}:{n}" for tag in tags(View.of(primary).slots).values() for n in range(BALLAST)]
+    keys = [f"ballast:{{{tag}}}:{n}" for tag in find_hash_tags(View.of(primary).slots).values() for n in range(BALLAST)]
     pipeline = primary.direct(seconds=30).pipeline(transaction=False)
     for begin in range(0, len(keys), 500):
         for key in keys[begin : begin + 500]:
             pipeline.set(key, "x" * 100)
         pipeline.execute()
     first = cluster.owners()
-    cluster.verb("redis_rebalance", redis_rebalance_by="keys")
+    cluster.run_operation("redis_rebalance", redis_rebalance_by="keys")
     second = cluster.owners()
     client = cluster.load.client(patience=5)
     for begin in range(0, len(keys), 500):
         client.unlink(*keys[begin : begin + 500])
-    cluster.verb("redis_rebalance")
-    count = moved(first, second) + moved(second, cluster.owners())
+    cluster.run_operation("redis_rebalance")
+    count = count_moved_slots(first, second) + count_moved_slots(second, cluster.owners())
     assert count >= SLOTS / 3, f"only {count} slots moved"
     return f"{count} slots moved"
 
 
-@event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=with_shard)
+@event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=ensure_shard)
 def remove_shard(cluster):
-    cluster.declare(has_joined=True)
+    cluster.set_extra_shard(has_joined=True)
     cluster.run({"redis_remove": ",".join(node.name for node in cluster.new)}, "redis_remove")
     assert not any(node.role() for node in cluster.new), "a removed server is still running"
-    cluster.declare(has_joined=False)
+    cluster.set_extra_shard(has_joined=False)
     # Remove the hosts from the firewall rules and backup jobs of the others.
     cluster.run()
 
@@ -117,15 +119,15 @@ event("cluster-rolling-restart", "rolling restart of all nodes", lost=0, gap=NO_
 @event("cluster-failover", "planned failover of each shard", lost=0, gap=NO_GAP)
 def fail_over(cluster):
     for [replica, *_others] in cluster.primaries().values():
-        cluster.verb("redis_failover", redis_failover_to=replica.name)
+        cluster.run_operation("redis_failover", redis_failover_to=replica.name)
         assert replica.role() == "master", f"{replica} was not promoted"
 
 
-@event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover)
+@event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
 def primary_killed(cluster):
     old = next(iter(cluster.primaries()))
     faults.kill(old)
-    cluster.wait_whole()
+    cluster.wait_until_healthy()
     return "no failover" if old.role() == "master" else "failover occurred"
 
 
@@ -135,7 +137,7 @@ def wait_taken_over(cluster, lost):
     wait_for(lambda: sum(len(View.of(node).slots) for node in others) == SLOTS, 60)
 
 
-@event("cluster-machine-killed", "primary's host powered off until failover", lost=None, gap=failover)
+@event("cluster-machine-killed", "primary's host powered off until failover", lost=None, gap=failover_limit)
 def machine_killed(cluster):
     old = next(iter(cluster.primaries()))
     faults.power_off(old)
@@ -144,7 +146,7 @@ def machine_killed(cluster):
     faults.power_on(old)
 
 
-@event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover)
+@event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover_limit)
 def pause(cluster):
     old = next(iter(cluster.primaries()))
     faults.freeze(old)
@@ -154,71 +156,75 @@ def pause(cluster):
     faults.thaw(old)
 
 
-@event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover)
+@event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover_limit)
 def partition(cluster):
     old = next(iter(cluster.primaries()))
     timeout = int(cluster.settings()[cluster.timeout]) / 1000
-    with Stale(old) as isolated:
+    with IsolatedClient(old) as isolated:
         time.sleep(3)
-        partitioned_at = time.monotonic()
+        onset = time.monotonic()
         faults.cut_off(old)
         wait_taken_over(cluster, old)
-        time.sleep(max(0.0, partitioned_at + 40 - time.monotonic()))
+        time.sleep(max(0.0, onset + 40 - time.monotonic()))
         faults.heal(old)
-        cluster.wait_whole()
+        cluster.wait_until_healthy()
         time.sleep(1)
     writes = isolated.writes()
-    assert any(write.at < partitioned_at for write in writes), "the isolated client made no writes before the partition"
-    lost = cluster.load.missing(isolated.found["run"], writes)
+    assert any(write.at < onset for write in writes), "the isolated client made no writes before the partition"
+    lost = cluster.load.missing(isolated.report["run"], writes)
     details = f"a client on the isolated host lost {len(lost)} of {len(writes)} acknowledged writes"
     if lost:
-        details += f", acknowledged {lost[0].at - partitioned_at:.1f} to {lost[-1].at - partitioned_at:.1f} s into the partition"
-    refused = isolated.found["errors"].get("CLUSTERDOWN")
-    assert refused, f"the isolated client never received CLUSTERDOWN: {isolated.found['errors']}"
-    details += f"; writes were rejected (CLUSTERDOWN) after {isolated.found['began'] + refused['first'] - partitioned_at:.1f} s"
+        details += f", acknowledged {lost[0].at - onset:.1f} to {lost[-1].at - onset:.1f} s into the partition"
+    refused = isolated.report["errors"].get("CLUSTERDOWN")
+    assert refused, f"the isolated client never received CLUSTERDOWN: {isolated.report['errors']}"
+    details += f"; writes were rejected (CLUSTERDOWN) after {isolated.report['began'] + refused['first'] - onset:.1f} s"
     # A node is pinged within half of the node timeout, and then has the full timeout to reply.
-    assert all(partitioned_at - 1 < write.at < partitioned_at + 1.5 * timeout + 1 for write in lost), f"loss exceeds the node timeout: {details}"
-    majority_lost = [write for write in cluster.load.verify() if write.at > partitioned_at + 1]
+    assert all(onset - 1 < write.at < onset + 1.5 * timeout + 1 for write in lost), (
+        f"loss exceeds the node timeout: {details}"
+    )
+    majority_lost = [write for write in cluster.load.verify() if write.at > onset + 1]
     assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
     return details
 
 
-def slots_of(nodes):
+def count_slots(nodes):
     """Return the number of slots that the reachable `nodes` own."""
     return sum(len(View.of(node).slots) for node in nodes if node.role())
 
 
-@event("cluster-join-killed", "playbook killed 3 times while adding a shard", lost=0, gap=None, before=without_shard)
+@event("cluster-join-killed", "playbook killed 3 times while adding a shard", lost=0, gap=None, before=ensure_no_shard)
 def join_killed(cluster):
     some = next(iter(cluster.nodes.values()))
     members = len(cluster.nodes)
-    cluster.declare(has_joined=True)
+    cluster.set_extra_shard(has_joined=True)
     cluster.kill_run(lambda: any(node.role() for node in cluster.new))
-    cluster.kill_run(lambda: len(View.of(some).knows) > members)
+    cluster.kill_run(lambda: len(View.of(some).members) > members)
     cluster.kill_run(lambda: any(node.role() == "slave" for node in cluster.new))
     cluster.run()
-    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish adding the shard"
+    assert count_slots(cluster.new) > SLOTS / 5, "the next run did not finish adding the shard"
     return "killed after the new servers started, after one joined, and after one became a replica"
 
 
-@event("cluster-removal-killed", "playbook killed 3 times while removing a shard", lost=0, gap=None, before=with_shard)
+@event(
+    "cluster-removal-killed", "playbook killed 3 times while removing a shard", lost=0, gap=None, before=ensure_shard
+)
 def removal_killed(cluster):
     removal = {"redis_remove": ",".join(node.name for node in cluster.new)}
-    half = slots_of(cluster.new) / 2
-    cluster.kill_run(lambda: slots_of(cluster.new) < half, removal, "redis_remove")
-    cluster.kill_run(lambda: not slots_of(cluster.new), removal, "redis_remove")
+    half = count_slots(cluster.new) / 2
+    cluster.kill_run(lambda: count_slots(cluster.new) < half, removal, "redis_remove")
+    cluster.kill_run(lambda: not count_slots(cluster.new), removal, "redis_remove")
     cluster.kill_run(lambda: not all(node.role() for node in cluster.new), removal, "redis_remove")
     remove_shard(cluster)
     return "killed after half of the shard's slots had moved, after all had moved, and after one server stopped"
 
 
-@event("cluster-move-killed", "playbook killed 3 times during slot migration", lost=0, gap=None, before=without_shard)
+@event("cluster-move-killed", "playbook killed 3 times during slot migration", lost=0, gap=None, before=ensure_no_shard)
 def move_killed(cluster):
-    cluster.declare(has_joined=True)
+    cluster.set_extra_shard(has_joined=True)
     for share in (0, SLOTS / 12, SLOTS / 6):
-        cluster.kill_run(lambda least=share: slots_of(cluster.new) > least)
+        cluster.kill_run(lambda least=share: count_slots(cluster.new) > least)
     cluster.run()
-    assert slots_of(cluster.new) > SLOTS / 5, "the next run did not finish the migration"
+    assert count_slots(cluster.new) > SLOTS / 5, "the next run did not finish the migration"
     return "killed after the first slots, a third of the slots, and two thirds of the slots had moved"
 
 
@@ -231,11 +237,15 @@ def failover_killed(cluster):
         before = calls()
         return lambda: calls() > before
 
-    kill_points = (begun, lambda _old, new: lambda: new.role() == "master", lambda old, _new: lambda: old.role() == "slave")
+    kill_points = (
+        begun,
+        lambda _old, new: lambda: new.role() == "master",
+        lambda old, _new: lambda: old.role() == "slave",
+    )
     for kill_point, (old, [new, *_others]) in zip(kill_points, cluster.primaries().items(), strict=False):
-        cluster.kill_verb(kill_point(old, new), "redis_failover", redis_failover_to=new.name)
+        cluster.kill_operation(kill_point(old, new), "redis_failover", redis_failover_to=new.name)
         cluster.load.wait_steady()
-        cluster.wait_whole()
-        cluster.verb("redis_failover", redis_failover_to=new.name)
+        cluster.wait_until_healthy()
+        cluster.run_operation("redis_failover", redis_failover_to=new.name)
         assert new.role() == "master", f"the next run did not promote {new}"
     return "killed after CLUSTER FAILOVER, after the promotion, and after the old primary became a replica"

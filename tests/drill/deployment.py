@@ -25,7 +25,7 @@ class Deployment:
         self.options = []
         self.load = None
 
-    def identities(self):
+    def run_ids(self):
         """Return {name: run_id} for the reachable servers. The run_id changes on every restart."""
         found = {}
         for name, node in self.nodes.items():
@@ -34,7 +34,7 @@ class Deployment:
         return found
 
     def restarted_since(self, before):
-        return {name for name, now in self.identities().items() if now != before[name]}
+        return {name for name, now in self.run_ids().items() if now != before[name]}
 
     def run(self, more=None, name=None):
         return self.playbook.run(more, self.options, name=name)
@@ -42,10 +42,10 @@ class Deployment:
     def check(self):
         return self.playbook.check(options=self.options)
 
-    def verb(self, name, **more):
+    def run_operation(self, name, **more):
         return self.run({name: self.name, **more}, name)
 
-    def kill_verb(self, reached, name, **more):
+    def kill_operation(self, reached, name, **more):
         self.kill_run(reached, {name: self.name, **more}, name)
 
     def kill_run(self, reached, more=None, name=None):
@@ -75,11 +75,11 @@ class Deployment:
             time.sleep(0.1)
         return found
 
-    def wait_whole(self, within=120):
+    def wait_until_healthy(self, within=120):
         try:
-            self.wait("a healthy deployment", lambda: not self.flaws(), within)
+            self.wait("a healthy deployment", lambda: not self.find_problems(), within)
         except AssertionError:
-            raise AssertionError(f"still degraded after {within} s: {'; '.join(self.flaws())}") from None
+            raise AssertionError(f"still degraded after {within} s: {'; '.join(self.find_problems())}") from None
 
     def end_faults(self):
         for node in self.nodes.values():
@@ -89,7 +89,7 @@ class Deployment:
         return ", ".join(sorted({each.direct().info("server")["redis_version"] for each in self.nodes.values()}))
 
 
-class Watched(Deployment):
+class SentinelDeployment(Deployment):
     """A primary and its replicas, with Sentinels on the same hosts."""
 
     name = "cache"
@@ -114,7 +114,7 @@ class Watched(Deployment):
         primary = self.primary()
         return [node for node in self.nodes.values() if node is not primary]
 
-    def flaws(self):
+    def find_problems(self):
         """Return a description of each health problem; an empty list means healthy."""
         try:
             primary = self.primary()
@@ -128,12 +128,15 @@ class Watched(Deployment):
                 if link != "up":
                     found.append(f"the replication link of {node} is {link}")
             for node in self.nodes.values():
-                found += [f"the Sentinel on {node} {flaw}" for flaw in self._flaws_seen(node, primary, others)]
+                found += [
+                    f"the Sentinel on {node} {problem}"
+                    for problem in self._find_sentinel_problems(node, primary, others)
+                ]
         except (AssertionError, redis.RedisError, KeyError) as error:
             found = [str(error) or repr(error)]
         return found
 
-    def _flaws_seen(self, node, primary, others):
+    def _find_sentinel_problems(self, node, primary, others):
         sentinel = node.sentinel()
         seen = sentinel.sentinel_master(self.name)
         if (seen["ip"], seen["port"]) != (primary.vars["redis_address"], primary.port):
@@ -150,7 +153,7 @@ class Watched(Deployment):
             if each["role-reported"] != "slave":
                 yield f"has not yet seen {each['name']} report the replica role"
 
-    def other_primary(self, old):
+    def wait_for_new_primary(self, old):
         """Wait until a node other than `old` is a primary, and return it."""
 
         def promoted():

@@ -8,7 +8,7 @@ NO_GAP = 1.0
 SWITCHOVER = 2.0
 
 
-def failover(timeout):
+def failover_limit(timeout):
     """Return the downtime limit for a failover: failure detection, plus 4 s for the election and client discovery."""
     return timeout + 4
 
@@ -24,10 +24,10 @@ class Event:
     title: str
     lost: int | None
     gap: float | Callable | None
-    happen: Callable
+    action: Callable
     before: Callable | None = None
 
-    def longest(self, timeout):
+    def gap_limit(self, timeout):
         return self.gap(timeout) if callable(self.gap) else self.gap
 
 

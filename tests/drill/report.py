@@ -12,13 +12,13 @@ from event import NO_GAP, Event
 PAGE = instances.ROOT / "docs" / "reliability.md"
 BEGIN, END = "<!-- written by `make drill`: {} -->\n", "<!-- end of what `make drill` writes -->"
 # Left-aligned columns. The others are numeric.
-TEXT = ("Event", "Change", "Limits", "Result")
+TEXT_COLUMNS = ("Event", "Change", "Limits", "Result")
 # Stalls of the test machine that are shorter than this are not reported.
-STOOD_STILL = 0.05
+MIN_STALL_SECONDS = 0.05
 
 
 @dataclasses.dataclass
-class Figures:
+class EventResult:
     """The measurements of one event.
 
     `gap` is the longest write downtime in seconds, excluding stalls of the test machine. `timeout` is the failure
@@ -29,13 +29,13 @@ class Figures:
     result: object
     gap: float
     timeout: float
-    told: str = ""
+    details: str = ""
     problems: list = dataclasses.field(default_factory=list)
     head = ("Event", "Acknowledged writes lost", "Longest write gap", "Longest read gap", "Limits", "Result")
 
-    def missed(self):
+    def failures(self):
         """Return the reasons why the event failed; an empty list means that it passed."""
-        reasons, limit = list(self.problems), self.event.longest(self.timeout)
+        reasons, limit = list(self.problems), self.event.gap_limit(self.timeout)
         lost = self.result.missing or []
         if self.event.lost is not None and len(lost) > self.event.lost:
             reasons.append(f"{len(lost)} acknowledged writes were lost")
@@ -49,7 +49,7 @@ class Figures:
         return reasons
 
     def limits(self):
-        limit = self.event.longest(self.timeout)
+        limit = self.event.gap_limit(self.timeout)
         lost = "loss not limited" if self.event.lost is None else f"{self.event.lost} lost"
         if limit is None:
             return f"{lost}, next run completes"
@@ -64,14 +64,14 @@ class Figures:
             f"{self.gap:.2f} s",
             f"{result.longest_read_gap:.2f} s",
             self.limits(),
-            "**failed**" if self.missed() else "passed",
+            "**failed**" if self.failures() else "passed",
         ]
 
     def note(self):
         """Return one line of details that the table row omits, or an empty string."""
-        parts = [self.told] if self.told else []
+        parts = [self.details] if self.details else []
         seen = self.result.longest_write_gap
-        if seen > self.gap + STOOD_STILL:
+        if seen > self.gap + MIN_STALL_SECONDS:
             parts.append(f"the write gap was {seen:.2f} s including stalls of the test machine")
         if self.result.missing:
             # Measure from the last successful write, which is the clients' best estimate of when the fault began.
@@ -82,11 +82,11 @@ class Figures:
             )
         if self.result.reads_wrong:
             parts.append(f"{self.result.reads_wrong} of {self.result.reads} reads did not see an acknowledged write")
-        parts += [f"failed: {first_line(reason)}" for reason in self.missed()]
+        parts += [f"failed: {first_line(reason)}" for reason in self.failures()]
         return "; ".join(parts)
 
 
-class Transition(Figures):
+class TransitionResult(EventResult):
     """The measurements of a change during which no request may fail. `details` is the number of playbook runs."""
 
     head = ("Change", "Playbook runs", "Failed requests", "Longest write gap", "Result")
@@ -94,17 +94,17 @@ class Transition(Figures):
     def failed(self):
         return sum(each["count"] for each in self.result.errors.values())
 
-    def missed(self):
+    def failures(self):
         errors = ", ".join(f"{kind} {each['count']}" for kind, each in self.result.errors.items())
-        return [*super().missed(), *([f"{self.failed()} requests failed ({errors})"] if errors else [])]
+        return [*super().failures(), *([f"{self.failed()} requests failed ({errors})"] if errors else [])]
 
     def row(self):
         requests = self.result.acknowledged + self.result.reads + self.failed()
         title, *_others, verdict = super().row()
-        return [title, self.told, f"{self.failed()} of {requests}", f"{self.gap:.2f} s", verdict]
+        return [title, self.details, f"{self.failed()} of {requests}", f"{self.gap:.2f} s", verdict]
 
     def note(self):
-        return dataclasses.replace(self, told="").note() if self.told else super().note()
+        return dataclasses.replace(self, details="").note() if self.details else super().note()
 
 
 def first_line(text):
@@ -112,14 +112,14 @@ def first_line(text):
     return next((line.strip() for line in text.splitlines() if line.strip()), "")[:200]
 
 
-def markdown(everyone, settings):
+def format_markdown(results, settings):
     """Return one generated section of docs/reliability.md."""
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) / 1024**2
-    head = everyone[0].head
-    lines = ["| " + " | ".join(row) + " |" for row in (head, *(each.row() for each in everyone))]
-    lines.insert(1, "|" + "|".join("---" if name in TEXT else "---:" for name in head) + "|")
-    notes = [f"* {each.event.title}: {each.note()}." for each in everyone if each.note()]
+    head = results[0].head
+    lines = ["| " + " | ".join(row) + " |" for row in (head, *(each.row() for each in results))]
+    lines.insert(1, "|" + "|".join("---" if name in TEXT_COLUMNS else "---:" for name in head) + "|")
+    notes = [f"* {each.event.title}: {each.note()}." for each in results if each.note()]
     redis_version = settings["redis"]
     in_effect = ", ".join(f"`{name} {value}`" for name, value in settings.items() if name != "redis")
     date = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d")
@@ -134,14 +134,16 @@ def markdown(everyone, settings):
     return "\n".join(lines) + "\n"
 
 
-def write_page(name, everyone, settings):
+def write_page(name, results, settings):
     """Replace the table of the drill `name` in docs/reliability.md."""
     before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN.format(name))
-    PAGE.write_text(before + begin + markdown(everyone, settings) + END + rest.partition(END)[2], encoding="utf-8")
+    PAGE.write_text(
+        before + begin + format_markdown(results, settings) + END + rest.partition(END)[2], encoding="utf-8"
+    )
 
 
-def print_table(everyone):
-    rows = [each.row() for each in everyone]
+def print_table(results):
+    rows = [each.row() for each in results]
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
     print()
     for row in rows:

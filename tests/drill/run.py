@@ -31,7 +31,7 @@ import report
 import security_events
 from cluster import Cluster
 from conftest import Playbook
-from deployment import Watched
+from deployment import SentinelDeployment
 from event import Events
 from heartbeat import Heartbeat
 from instances import ROOT
@@ -47,38 +47,38 @@ class Drill:
     kind: type
     scenario: str
     events: Events
-    figures: type = report.Figures
+    result_class: type = report.EventResult
 
 
 DRILLS = {
-    "sentinel": Drill(Watched, "redis_sentinel", events.EVENTS),
+    "sentinel": Drill(SentinelDeployment, "redis_sentinel", events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
     "application": Drill(application_events.Platform, "app", application_events.EVENTS),
     "security": Drill(
-        security_events.SecuredWatched, "redis_sentinel", security_events.EVENTS, figures=report.Transition
+        security_events.SecuredSentinel, "redis_sentinel", security_events.EVENTS, result_class=report.TransitionResult
     ),
     "security-cluster": Drill(
-        security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, figures=report.Transition
+        security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
     ),
 }
 
 
-def hosts(verb, inventory):
-    subprocess.run([sys.executable, ROOT / "lab" / "hosts.py", verb, "-i", inventory], check=True)
+def manage_hosts(operation, inventory):
+    subprocess.run([sys.executable, ROOT / "lab" / "hosts.py", operation, "-i", inventory], check=True)
 
 
-def happen(deployment, event, problems):
+def run_event(deployment, event, problems):
     """Run an event, then check recovery and idempotence. Append failures to `problems` and return the event's note."""
-    told = ""
+    details = ""
     try:
         deployment.load.wait_steady(3)
-        told = event.happen(deployment) or ""
+        details = event.action(deployment) or ""
     except ERRORS as error:
         problems.append(str(error) or repr(error))
         deployment.end_faults()
     try:
         began = time.monotonic()
-        deployment.wait_whole()
+        deployment.wait_until_healthy()
         print(f"    healthy after another {time.monotonic() - began:.1f} s", flush=True)
         deployment.load.wait_steady()
         deployment.settle()
@@ -94,7 +94,7 @@ def happen(deployment, event, problems):
         deployment.load.wait_steady()
     except ERRORS as error:
         problems.append(str(error) or repr(error))
-    return told
+    return details
 
 
 def measure(deployment, event, timeout, kind):
@@ -106,7 +106,7 @@ def measure(deployment, event, timeout, kind):
         except ERRORS as error:
             problems.append(f"event setup failed: {error}")
     with Heartbeat() as machine, deployment.new_load() as load:
-        told = happen(deployment, event, problems)
+        details = run_event(deployment, event, problems)
     try:
         load.verify()
         load.forget()
@@ -114,55 +114,55 @@ def measure(deployment, event, timeout, kind):
         problems.append(f"could not check for lost writes: {error!r}")
     result = load.result()
     print(f"    {result.summary()}")
-    return kind(event, result, machine.gap(load), timeout, told, problems)
+    return kind(event, result, machine.gap(load), timeout, details, problems)
 
 
-def drill(deployment, selected_events, kind=report.Figures):
+def run_events(deployment, selected_events, kind=report.EventResult):
     """Run events in order and return their results. Stop if the deployment does not recover."""
-    deployment.wait_whole()
+    deployment.wait_until_healthy()
     timeout = int(deployment.settings()[deployment.timeout]) / 1000
     results = []
     for number, event in enumerate(selected_events, 1):
         print(f"{time.strftime('%H:%M:%S')} {number} of {len(selected_events)}: {event.title}", flush=True)
-        figures = measure(deployment, event, timeout, kind)
-        results.append(figures)
-        for reason in figures.missed():
+        outcome = measure(deployment, event, timeout, kind)
+        results.append(outcome)
+        for reason in outcome.failures():
             print(f"    FAILED: {reason}")
-        if figures.told:
-            print(f"    {figures.told}")
-        if deployment.flaws():
+        if outcome.details:
+            print(f"    {outcome.details}")
+        if deployment.find_problems():
             print("    the deployment did not recover; skipping the remaining events")
             break
     return results
 
 
-def perform(name, names, inventory, keep):
+def run_drill(name, names, inventory, keep):
     """Create a drill's hosts, run the named events and return their results. Update the table if all events ran."""
     chosen = DRILLS[name]
-    hosts("down", inventory)
-    hosts("up", inventory)
+    manage_hosts("down", inventory)
+    manage_hosts("up", inventory)
     try:
         deployment = chosen.kind(inventory, Playbook(str(inventory.resolve())))
         deployment.provision()
-        results = drill(deployment, [chosen.events[each] for each in names], chosen.figures)
+        results = run_events(deployment, [chosen.events[each] for each in names], chosen.result_class)
         settings = deployment.settings() if len(results) == len(chosen.events) else None
     finally:
         if not keep:
-            hosts("down", inventory)
+            manage_hosts("down", inventory)
     report.print_table(results)
     if settings:
         report.write_page(name, results, settings)
     return results
 
 
-def choose(words):
+def select_events(selection):
     """Return {drill: [event name]} for a list of drill and event names. An empty list selects everything."""
     known = {name for each in DRILLS.values() for name in each.events} | set(DRILLS)
-    unknown = [word for word in words if word not in known]
+    unknown = [word for word in selection if word not in known]
     if unknown:
         raise ValueError(f"unknown event {unknown[0]}; choose from {', '.join(sorted(known))}")
     found = {
-        name: [event for event in each.events if not words or name in words or event in words]
+        name: [event for event in each.events if not selection or name in selection or event in selection]
         for name, each in DRILLS.items()
     }
     return {name: names for name, names in found.items() if names}
@@ -176,7 +176,7 @@ def main():
     parser.add_argument("--list", action="store_true", help="list the events and exit")
     args = parser.parse_args()
     try:
-        chosen = choose(args.events)
+        chosen = select_events(args.events)
     except ValueError as error:
         parser.error(str(error))
     if args.list:
@@ -189,8 +189,8 @@ def main():
     results = []
     for name, names in chosen.items():
         inventory = args.inventory or ROOT / "molecule" / DRILLS[name].scenario / "inventory.yml"
-        results += perform(name, names, inventory, args.keep)
-    failed = [each for each in results if each.missed()]
+        results += run_drill(name, names, inventory, args.keep)
+    failed = [each for each in results if each.failures()]
     count = sum(map(len, chosen.values()))
     print(f"\nRan {len(results)} of {count} events in {(time.monotonic() - began) / 60:.0f} min; {len(failed)} failed")
     sys.exit(bool(failed) or len(results) < count)

@@ -9,17 +9,17 @@ import instances
 from application import READ
 from cluster import Cluster
 from cluster_load import ClusterLoad
-from deployment import Deployment, Watched
+from deployment import Deployment, SentinelDeployment
 from either_way_load import EitherWayClusterLoad, EitherWayLoad
 from event import NO_GAP, Events
 from load import Load
 
 EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
-OPEN = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
-OPEN.update(redis_default_user=True, redis_users=[])
+UNSECURED = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
+UNSECURED.update(redis_default_user=True, redis_users=[])
 # Maximum playbook runs per change. The longest change, from plaintext to required TLS, takes three.
-RUNS = 5
+MAX_RUNS = 5
 CA = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 99 -subj /CN=another"
 CA += " -addext keyUsage=critical,keyCertSign,cRLSign"
 
@@ -28,50 +28,50 @@ class Secured(Deployment):
     """A deployment that starts unsecured. `overrides` are extra variables for every run; `runs` counts the runs."""
 
     # Extra ansible-playbook options that add an application host. The .env file is read from the first one.
-    options_of_app = ()
+    app_options = ()
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
-        self.options = [*self.options, *self.options_of_app]
-        self.folder = tempfile.TemporaryDirectory(prefix="cistern-security-")
-        self.host = next(iter(instances.read([str(inventory), *self.options_of_app[1:]], "app").values())).host
+        self.options = [*self.options, *self.app_options]
+        self.directory = tempfile.TemporaryDirectory(prefix="cistern-security-")
+        self.host = next(iter(instances.read([str(inventory), *self.app_options[1:]], "app").values())).host
         # The clients run on this machine, which is not in the inventory.
         allowed = f"{next(iter(self.nodes.values())).address.rpartition('.')[0]}.1"
-        self.declared, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0
-        self.lay_over(OPEN)
+        self.overrides, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0
+        self.override(UNSECURED)
 
-    def lay_over(self, values):
+    def override(self, values):
         """Override variables for later runs."""
-        self.declared = {**self.declared, **values}
+        self.overrides = {**self.overrides, **values}
         for node in self.nodes.values():
             node.vars.update(values)
 
     def run(self, more=None, name=None):
         self.runs += name != "app_env"
-        return super().run({**self.declared, **(more or {})}, name)
+        return super().run({**self.overrides, **(more or {})}, name)
 
     def check(self):
-        return self.playbook.check(self.declared, options=self.options)
+        return self.playbook.check(self.overrides, options=self.options)
 
     def provision(self):
         super().provision()
-        super().run(self.declared, "app_env")
+        super().run(self.overrides, "app_env")
 
-    def bring(self, more=None, **values):
+    def apply_change(self, more=None, **values):
         """Override variables, and rerun the playbook until the change is complete.
 
         After each run, wait for replication and regenerate the application's .env file.
         """
-        self.lay_over(values)
-        for _run in range(RUNS):
+        self.override(values)
+        for _run in range(MAX_RUNS):
             output = " ".join(self.run(more).output.split())
             self.wait("all replication links", self.are_linked)
             self.run(name="app_env")
             self.load.ways = self.ways()
             if "[TLS_ROLLOUT_" not in output:
-                self.wait_whole()
+                self.wait_until_healthy()
                 return
-        raise AssertionError(f"the change is incomplete after {RUNS} runs: {output}")
+        raise AssertionError(f"the change is incomplete after {MAX_RUNS} runs: {output}")
 
     def are_linked(self):
         reported = [node.direct().info("replication") for node in self.nodes.values()]
@@ -90,17 +90,17 @@ class Secured(Deployment):
         elif deployment_ca.is_file():
             authorities = deployment_ca.read_text(encoding="ascii")
         if not authorities:
-            return [self.way(values, None)]
-        file = Path(self.folder.name, f"{self.runs}.crt")
+            return [self.create_load(values, None)]
+        file = Path(self.directory.name, f"{self.runs}.crt")
         file.write_text(authorities, encoding="ascii")
-        return [self.way(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
+        return [self.create_load(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
 
-    def ends(self, name, ca):
+    def endpoints(self, name, ca):
         """Return [(address, port)] of all nodes. `name` is the port variable, with {} where "tls_" is inserted."""
         return [(node.address, int(node.vars[name.format("tls_" if ca else "")])) for node in self.nodes.values()]
 
 
-class SecuredWatched(Secured, Watched):
+class SecuredSentinel(Secured, SentinelDeployment):
     """The Sentinel variant."""
 
     def new_load(self):
@@ -108,9 +108,9 @@ class SecuredWatched(Secured, Watched):
         self.load.ways = self.ways()
         return self.load
 
-    def way(self, values, ca):
+    def create_load(self, values, ca):
         return Load(
-            self.ends("redis_sentinel_{}port", ca),
+            self.endpoints("redis_sentinel_{}port", ca),
             values["REDIS_SENTINEL_MASTER"],
             values["REDIS_PASSWORD"],
             values["REDIS_SENTINEL_PASSWORD"],
@@ -122,15 +122,15 @@ class SecuredWatched(Secured, Watched):
 class SecuredCluster(Secured, Cluster):
     """The Cluster variant. The application host is the spare machine."""
 
-    options_of_app = ("--inventory", str(Path(__file__).with_name("app.yml")))
+    app_options = ("--inventory", str(Path(__file__).with_name("app.yml")))
 
     def new_load(self):
         self.load = EitherWayClusterLoad((), None, self.owners(), rate=30)
         self.load.ways = self.ways()
         return self.load
 
-    def way(self, values, ca):
-        endpoints = self.ends("redis_{}port", ca)
+    def create_load(self, values, ca):
+        endpoints = self.endpoints("redis_{}port", ca)
         return ClusterLoad(endpoints, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
 
 
@@ -150,62 +150,64 @@ def transition(name, title):
 
 @transition("tls-on", "`redis_tls`: `off` to `required`")
 def tls_on(deployment):
-    deployment.bring(redis_tls="required")
+    deployment.apply_change(redis_tls="required")
 
 
 @transition("users-on", "`redis_users`: user added, application switched to it")
 def users_on(deployment):
-    deployment.bring(redis_users=[USER])
-    deployment.bring(app_env_redis_user=USER["name"])
+    deployment.apply_change(redis_users=[USER])
+    deployment.apply_change(app_env_redis_user=USER["name"])
 
 
 @transition("users-changed", "`redis_users`: rules changed, second user added")
 def users_changed(deployment):
-    deployment.bring(redis_users=[{**USER, "rules": "~* &* +@all -@dangerous +info +role"}, {**USER, "name": "other"}])
+    deployment.apply_change(
+        redis_users=[{**USER, "rules": "~* &* +@all -@dangerous +info +role"}, {**USER, "name": "other"}]
+    )
 
 
 @transition("default-off", "`redis_default_user`: on to off")
 def default_off(deployment):
-    deployment.bring(redis_default_user=False)
+    deployment.apply_change(redis_default_user=False)
 
 
 @transition("new-certificates", "`redis_rotate_certificates`: new keys and certificates")
-def new_certificates(deployment):
-    deployment.bring({"redis_rotate_certificates": deployment.name})
+def rotate_certificates(deployment):
+    deployment.apply_change({"redis_rotate_certificates": deployment.name})
 
 
 @transition("another-ca", "CA replaced, with both CAs trusted during the change")
-def another_ca(deployment):
+def replace_ca(deployment):
     old = Path(next(iter(deployment.nodes.values())).vars["redis_ca_dir"])
-    new = Path(deployment.folder.name, "new")
+    new = Path(deployment.directory.name, "new")
     new.mkdir()
     subprocess.run([*CA.split(), "-keyout", new / "ca.key", "-out", new / "ca.crt"], check=True, capture_output=True)
     for issuer, trusted in ((old, new), (new, old), (new, None)):
-        folder = Path(tempfile.mkdtemp(dir=deployment.folder.name))
+        directory = Path(tempfile.mkdtemp(dir=deployment.directory.name))
         for name in ("ca.crt", "ca.key"):
-            (folder / name).write_bytes((issuer / name).read_bytes())
+            (directory / name).write_bytes((issuer / name).read_bytes())
         if trusted:
-            (folder / "trusted").mkdir()
-            (folder / "trusted/other.crt").write_bytes((trusted / "ca.crt").read_bytes())
-        deployment.bring(redis_ca_dir=str(folder))
+            (directory / "trusted").mkdir()
+            (directory / "trusted/other.crt").write_bytes((trusted / "ca.crt").read_bytes())
+        deployment.apply_change(redis_ca_dir=str(directory))
 
 
 @transition("firewall-on", "`cistern_firewall`: off to on")
 def firewall_on(deployment):
-    deployment.bring(cistern_firewall=True)
+    deployment.apply_change(cistern_firewall=True)
 
 
 @transition("firewall-off", "`cistern_firewall`: on to off")
 def firewall_off(deployment):
-    deployment.bring(cistern_firewall=False)
+    deployment.apply_change(cistern_firewall=False)
 
 
 @transition("default-on", "`redis_default_user`: off to on, application switched back to it")
 def default_on(deployment):
-    deployment.bring(redis_default_user=True)
-    deployment.bring(app_env_redis_user="")
+    deployment.apply_change(redis_default_user=True)
+    deployment.apply_change(app_env_redis_user="")
 
 
 @transition("tls-off", "`redis_tls`: `required` to `off`")
 def tls_off(deployment):
-    deployment.bring(redis_tls="off")
+    deployment.apply_change(redis_tls="off")

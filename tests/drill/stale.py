@@ -13,16 +13,16 @@ import instances
 from write_ledger import Write
 
 
-class Stale:
+class IsolatedClient:
     """Runs the load generator in a host's network namespace. After the block, `report` holds its JSON report."""
 
     def __init__(self, node):
         self.node = node
-        self.found = None
+        self.report = None
 
     def __enter__(self):
-        self.folder = tempfile.TemporaryDirectory(prefix="cistern-drill-")
-        self.account = Path(self.folder.name) / "account.json"
+        self.directory = tempfile.TemporaryDirectory(prefix="cistern-drill-")
+        self.report_path = Path(self.directory.name) / "account.json"
         self.process = subprocess.Popen(
             [
                 *faults.in_network_of(self.node, environment=["REDIS_PASSWORD"]),
@@ -33,7 +33,7 @@ class Stale:
                 "--rate=60",
                 *([f"--ca={self.node.ca}"] if self.node.ca else []),
                 *([f"--user={self.node.user}"] if self.node.user else []),
-                f"--json={self.account}",
+                f"--json={self.report_path}",
             ],
             env={**os.environ, "REDIS_PASSWORD": self.node.vars["redis_password"]},
             stdout=subprocess.DEVNULL,
@@ -46,9 +46,9 @@ class Stale:
         self.process.send_signal(signal.SIGTERM)
         stderr = self.process.communicate(timeout=60)[1]
         if error[0] is None:
-            assert self.account.exists(), f"the client on {self.node} wrote no report: {stderr}"
-            self.found = json.loads(self.account.read_text(encoding="utf-8"))
-        self.folder.cleanup()
+            assert self.report_path.exists(), f"the client on {self.node} wrote no report: {stderr}"
+            self.report = json.loads(self.report_path.read_text(encoding="utf-8"))
+        self.directory.cleanup()
 
     def writes(self):
-        return [Write(**each) for each in self.found["writes"]]
+        return [Write(**each) for each in self.report["writes"]]

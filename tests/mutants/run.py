@@ -29,12 +29,14 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "ansible_collections.cistern.core.plugins."
-SECONDS, OF_A_TEST = 300, 30  # a test that uses more CPU time is assumed to be in an infinite loop
-ALLOWED = 0.05
+RUN_TIMEOUT, TEST_CPU_SECONDS = 300, 30  # a test that uses more CPU time is assumed to be in an infinite loop
+MAX_SURVIVAL_RATIO = 0.05
 # Only code without side effects is mutated. The Molecule scenarios cover code that reads or changes hosts.
 HOST, CONTROLLER = "plugins/module_utils", "plugins/plugin_utils"
 PURE = [
-    *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication", "judge", "unit_judge")),
+    *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication")),
+    "plugins/module_utils/host/claims/judge.py",
+    "plugins/module_utils/host/claims/unit_judge.py",
     *(f"{HOST}/redis/{name}.py" for name in ("conf", "topology", "sentinel/conf")),
     *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys")),
     *(f"{HOST}/cache/{name}.py" for name in ("key_patterns", "inspect/key_stats")),
@@ -46,10 +48,10 @@ PURE = [
 NOT_PURE = {"hostvars.py", "rendering.py", "role_files.py", "polling.py", "module_args.py", "__init__.py", "check.py"}
 DATA = [f"{CONTROLLER}/**/data/*.yml", "roles/*/defaults/main.yml", "roles/*/vars/main/baseline.yml"]
 # Skip tests that compare generated documentation with its source, because they would detect any change to data.
-SAME_SOURCE = "not (what_is_generated or everything_is_documented)"
+TEST_FILTER = "not (generated_reference or test_ansible_doc)"
 
 
-def drawn(count, seed, only):
+def sample_mutants(count, seed, only):
     """Return [(path, line number, description, mutated source)], sampled evenly across files regardless of size."""
     found = []
     paths = [path for pattern in (*PURE, *DATA) for path in sorted(ROOT.glob(pattern)) if path.name not in NOT_PURE]
@@ -58,14 +60,14 @@ def drawn(count, seed, only):
         if only and not any(word in name for word in only):
             continue
         text = path.read_text(encoding="utf-8")
-        mutants = mistakes.of_yaml(text) if path.suffix == ".yml" else mistakes.of_python(text)
+        mutants = mistakes.mutate_yaml(text) if path.suffix == ".yml" else mistakes.mutate_python(text)
         random.Random(seed).shuffle(mutants)  # seed per file, so that editing one file does not affect the others
         found.append([(name, *each) for each in mutants])
     interleaved = [each[turn] for turn in range(max(map(len, found), default=0)) for each in found if turn < len(each)]
     return interleaved[:count]
 
 
-def imported():
+def map_test_imports():
     """Return {test file: paths of the plugin and support modules that it imports, directly or indirectly}."""
     modules = {
         PREFIX + ".".join(path.relative_to(ROOT / "plugins").with_suffix("").parts): path
@@ -73,7 +75,7 @@ def imported():
     }
     modules |= {path.stem: path for path in ROOT.glob("tests/support/*.py")}
     tests = [*ROOT.glob("tests/unit/**/test_*.py")]
-    direct = {path: _imports(path, modules) for path in [*modules.values(), *tests]}
+    direct = {path: _find_imports(path, modules) for path in [*modules.values(), *tests]}
     found = {}
     for test in tests:
         reached, waiting = set(), [test]
@@ -85,7 +87,7 @@ def imported():
     return found
 
 
-def _imports(path, modules):
+def _find_imports(path, modules):
     found, own = set(), ".".join(path.relative_to(ROOT).parts[1:-1])
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
@@ -100,31 +102,37 @@ def _imports(path, modules):
     return found
 
 
-def tests_for(name, known):
+def select_tests(name, imports):
     """Return the test files that can detect a mutant of this file: same domain first, then fewest imports."""
     path = ROOT / name
-    candidates = [test for test, reached in known.items() if path in reached or any(map(reads(path), [test, *reached]))]
+    candidates = [
+        test
+        for test, reached in imports.items()
+        if path in reached or any(map(make_reader_check(path), [test, *reached]))
+    ]
     domain = path.relative_to(ROOT).parts[1 if path.suffix == ".yml" and name.startswith("roles/") else 2]
     is_other_domain = {test: domain != test.parent.name for test in candidates}
-    return [str(test.relative_to(ROOT)) for test in sorted(candidates, key=lambda test: (is_other_domain[test], len(known[test]), test))]
+    return [
+        str(test.relative_to(ROOT))
+        for test in sorted(candidates, key=lambda test: (is_other_domain[test], len(imports[test]), test))
+    ]
 
 
-def reads(path):
+def make_reader_check(path):
     """Return a predicate for whether a Python file appears to load this data file or filter by name."""
-    words = ["plugins/filter/*.py"] if path.parent.name == "filter" else []
+    patterns = ["plugins/filter/*.py"] if path.parent.name == "filter" else []
     if path.suffix == ".yml":
-        words = [path.name] if "data" in path.parts else ["roles/", '"roles"', "role_files"]
-    return lambda reader: any(word in text_of(reader) for word in words)
+        patterns = [path.name] if "data" in path.parts else ["roles/", '"roles"', "role_files"]
+    return lambda reader: any(word in read_text(reader) for word in patterns)
 
 
 @functools.cache
-def text_of(path):
+def read_text(path):
     return path.read_text(encoding="utf-8")
 
 
 def preload():
-    """Import third-party test dependencies once, so that forked runs inherit them, and compile the project's modules.
-    """
+    """Import third-party dependencies once, so that forked runs inherit them, and compile the project's modules."""
     with quiet():
         pytest.main(["--collect-only", "-q", "-p", "no:cacheprovider", "tests/unit"])
     here = f"{Path.cwd()}/"
@@ -139,45 +147,45 @@ def quiet():
         yield
 
 
-def noticed(tests, words):
+def is_detected(tests, expression):
     """Run the tests that match the -k expression, and return whether one fails or times out."""
     if not tests:
         return False
-    process = multiprocessing.get_context("fork").Process(target=_run, args=(tests, words))
+    process = multiprocessing.get_context("fork").Process(target=_run, args=(tests, expression))
     process.start()
-    process.join(SECONDS)
+    process.join(RUN_TIMEOUT)
     if process.exitcode is None:
         os.killpg(process.pid, signal.SIGKILL)
     process.join()
     return process.exitcode not in (0, 5)
 
 
-class Impatient:
+class CpuTimeLimit:
     """A pytest plugin that kills the run if collection or a single test exceeds the CPU time limit."""
 
     def pytest_sessionstart(self):
-        signal.setitimer(signal.ITIMER_PROF, OF_A_TEST)
+        signal.setitimer(signal.ITIMER_PROF, TEST_CPU_SECONDS)
 
     def pytest_runtest_logstart(self):
-        signal.setitimer(signal.ITIMER_PROF, OF_A_TEST)
+        signal.setitimer(signal.ITIMER_PROF, TEST_CPU_SECONDS)
 
 
-def _run(tests, words):
+def _run(tests, expression):
     os.setpgid(0, 0)
     for name in ("stdout", "stderr"):
         os.dup2(os.open(os.devnull, os.O_WRONLY), getattr(sys, name).fileno())
-    os._exit(pytest.main(["-q", "-x", "-p", "no:cacheprovider", "-k", words, *tests], [Impatient()]))
+    os._exit(pytest.main(["-q", "-x", "-p", "no:cacheprovider", "-k", expression, *tests], [CpuTimeLimit()]))
 
 
-def copied(folder):
-    copy = Path(folder) / "copy"
+def copy_repository(directory):
+    copy = Path(directory) / "copy"
     ignored = shutil.ignore_patterns(".git", ".venv", ".state", "site", "__pycache__", ".*_cache")
     shutil.copytree(ROOT, copy, symlinks=True, ignore=ignored)
     return copy
 
 
 @contextlib.contextmanager
-def changed(target, text):
+def replaced_content(target, text):
     """Replace a file's content temporarily. Its mtime is restored too, so that cached bytecode stays valid."""
     original, times = target.read_bytes(), target.stat()
     target.write_text(text, encoding="utf-8")
@@ -192,32 +200,32 @@ def main():
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="*", default=[])
     parser.add_argument("--skip", type=int, default=0, help="skip this many mutants")
-    told = parser.parse_args()
+    args = parser.parse_args()
     listed = yaml.safe_load((Path(__file__).parent / "survivors.yml").read_text(encoding="utf-8"))
-    reasons = {(each["file"], each["line"], each["mistake"]): each["reason"] for each in listed}
-    imports, survived, accepted, began = imported(), [], [], time.monotonic()
-    chosen = drawn(told.count, told.seed, told.only)[told.skip :]
-    tests_by_file = {name: tests_for(name, imports) for name, *_more in chosen}
-    with tempfile.TemporaryDirectory(prefix="cistern-mutants-") as folder:
-        copy = copied(folder)
+    reasons = {(each["file"], each["line"], each["mutation"]): each["reason"] for each in listed}
+    imports, survived, accepted, began = map_test_imports(), [], [], time.monotonic()
+    chosen = sample_mutants(args.count, args.seed, args.only)[args.skip :]
+    tests_by_file = {name: select_tests(name, imports) for name, *_more in chosen}
+    with tempfile.TemporaryDirectory(prefix="cistern-mutants-") as directory:
+        copy = copy_repository(directory)
         os.chdir(copy)
         preload()
-        if noticed(sorted({test for tests in tests_by_file.values() for test in tests}), SAME_SOURCE):
+        if is_detected(sorted({test for tests in tests_by_file.values() for test in tests}), TEST_FILTER):
             sys.exit("The unit tests fail without any mutation. Run `pytest tests/unit` and fix them first.")
         sys.dont_write_bytecode = True
-        for number, (name, line, what, text) in enumerate(chosen, start=1):
-            with changed(copy / name, text) as original:
-                detected = noticed(tests_by_file[name], SAME_SOURCE)
+        for number, (name, line, description, text) in enumerate(chosen, start=1):
+            with replaced_content(copy / name, text) as original:
+                detected = is_detected(tests_by_file[name], TEST_FILTER)
             if not detected:
-                source, location = original.splitlines()[line - 1].strip(), f"{name}:{line}: {what}"
-                reason = reasons.get((name, source, what))
+                source, location = original.splitlines()[line - 1].strip(), f"{name}:{line}: {description}"
+                reason = reasons.get((name, source, description))
                 (accepted if reason else survived).append(location)
                 print(f"{'accepted' if reason else 'SURVIVED'}  {location}\n          {source}", flush=True)
             if number % 20 == 0:
                 print(f"{number} of {len(chosen)}, {time.monotonic() - began:.0f} s", flush=True)
-    survival_ratio = len(survived) / max(1, len(chosen))
-    print(f"{len(chosen)} mutants, seed {told.seed}: {len(survived)} survived ({survival_ratio:.1%}), {len(accepted)} accepted")
-    sys.exit(survival_ratio > ALLOWED)
+    ratio = len(survived) / max(1, len(chosen))
+    print(f"{len(chosen)} mutants, seed {args.seed}: {len(survived)} survived ({ratio:.1%}), {len(accepted)} accepted")
+    sys.exit(ratio > MAX_SURVIVAL_RATIO)
 
 
 if __name__ == "__main__":

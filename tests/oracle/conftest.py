@@ -18,7 +18,7 @@ systemctl disable --quiet --now redis-server
 """
 
 
-def lab(*words):
+def manage_hosts(*words):
     subprocess.run([sys.executable, ROOT / "lab/hosts.py", *words, "-i", INVENTORY], check=True)
 
 
@@ -28,10 +28,10 @@ def redis_hosts():
     if os.environ.get("CISTERN_ORACLE_HOSTS"):
         yield
         return
-    lab("up")
+    manage_hosts("up")
     for name in ("cistern-oracle-redis7", "cistern-oracle-redis8"):
         inside = [ROOT / "lab/podman", "exec", name, "sh", "-c", INSTALL]
         done = subprocess.run(inside, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stderr
     yield
-    lab("down")
+    manage_hosts("down")

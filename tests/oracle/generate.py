@@ -11,7 +11,7 @@ import string
 import yaml
 
 FAULTS = yaml.safe_load((pathlib.Path(__file__).parent / "faults.yml").read_text())
-NASTY = [
+SPECIAL_STRINGS = [
     "a b",
     'quo"te',
     "it's",
@@ -101,8 +101,23 @@ class Generator:
         """Return a valid configuration with one fault added."""
         config = self.valid()
         name = self.random.choice(sorted(config))
-        faults = [self.typo, self.foreign, self.other_case, self.unit, self.twice, self.null, self.dead]
-        more = [self.bound, self.kind, self.arity, self.arity, self.nasty, self.together]
+        faults = [
+            self.typo,
+            self.other_version,
+            self.wrong_case,
+            self.bad_unit,
+            self.duplicate,
+            self.null,
+            self.obsolete,
+        ]
+        more = [
+            self.boundary,
+            self.wrong_type,
+            self.wrong_arity,
+            self.wrong_arity,
+            self.special_characters,
+            self.conflict,
+        ]
         self.random.choice(faults + more * 2)(config, name)
         return config
 
@@ -142,7 +157,7 @@ class Generator:
         if kind == "user":
             return [self.user(FAULTS["good_rules"]) for _ in range(pick([1, 2]))]
         if kind == "string" and name != "cluster-config-file" and self.random.random() < 0.3:
-            return pick(NASTY)
+            return pick(SPECIAL_STRINGS)
         value = pick(GOOD[kind])
         return value.replace("@", "".join(self.random.choices(WORD, k=8))) if isinstance(value, str) else value
 
@@ -159,18 +174,18 @@ class Generator:
         )
         config[other.replace("\n", "")] = config.pop(name)
 
-    def foreign(self, config: dict, name: str) -> None:
+    def other_version(self, config: dict, name: str) -> None:
         """Add a directive of another Redis version."""
         others = sorted(set(self.schema) - set(self.known))
         other = self.random.choice(others)
         line = self.schema[self.schema[other].get("alias", other)]
         config[other] = line.get("default") if isinstance(line.get("default"), str) else "no"
 
-    def other_case(self, config: dict, name: str) -> None:
+    def wrong_case(self, config: dict, name: str) -> None:
         """Change the name to upper case, title case or underscores."""
         config[self.random.choice([name.upper(), name.replace("-", "_"), name.title()])] = config.pop(name)
 
-    def bound(self, config: dict, name: str) -> None:
+    def boundary(self, config: dict, name: str) -> None:
         """Set a number at, just beyond or far beyond its limit."""
         numbers = [
             one
@@ -186,36 +201,38 @@ class Generator:
         if name not in ("port", "tls-port", "cluster-port") or edge > 65535 or edge < 0:
             config[name] = self.random.choice([edge, str(edge), f"{edge}%"])
 
-    def kind(self, config: dict, name: str) -> None:
+    def wrong_type(self, config: dict, name: str) -> None:
         """Set a value of the wrong type."""
         config[name] = self.random.choice(FAULTS["kinds"])
 
-    def some(self, *types: str) -> str:
+    def pick_directive(self, *types: str) -> str:
         """Return a random directive of one of these types."""
         return self.random.choice([name for name, spec in self.known.items() if spec["type"] in types])
 
-    def unit(self, config: dict, name: str) -> None:
+    def bad_unit(self, config: dict, name: str) -> None:
         """Set a size with a doubtful unit."""
-        config[self.some("memory", "memory_or_percent", "int", "output_limits")] = self.random.choice(FAULTS["units"])
+        config[self.pick_directive("memory", "memory_or_percent", "int", "output_limits")] = self.random.choice(
+            FAULTS["units"]
+        )
 
-    def arity(self, config: dict, name: str) -> None:
+    def wrong_arity(self, config: dict, name: str) -> None:
         """Set too many or too few arguments."""
-        name = self.some(*FAULTS["arity"], "user")
+        name = self.pick_directive(*FAULTS["arity"], "user")
         if self.known[name]["type"] == "user":
             users = [self.user(FAULTS["rules"]) for _ in range(self.random.choice([1, 1, 2]))]
             config[name] = self.random.choice([users, users, users, ["a on", "a off"], "", 'a "', "a b\\ c", [[]]])
         else:
             config[name] = self.random.choice(FAULTS["arity"][self.known[name]["type"]])
 
-    def nasty(self, config: dict, name: str) -> None:
+    def special_characters(self, config: dict, name: str) -> None:
         """Set a string that requires careful quoting."""
-        name = self.some("string", "filename", "hostname", "nodename", "events", "words", "template", "enum")
+        name = self.pick_directive("string", "filename", "hostname", "nodename", "events", "words", "template", "enum")
         if name != "cluster-config-file":
             config[name] = self.random.choice(
-                [*NASTY, "two\nlines", "nul\0", "a/b", "a\\b", "../x", "{title}", "requirepass x\nport 1"]
+                [*SPECIAL_STRINGS, "two\nlines", "nul\0", "a/b", "a\\b", "../x", "{title}", "requirepass x\nport 1"]
             )
 
-    def twice(self, config: dict, name: str) -> None:
+    def duplicate(self, config: dict, name: str) -> None:
         """Set a list instead of a single value, or set both a directive and its alias."""
         aliases = [one for one in self.known if "alias" in self.schema[one]]
         if self.random.random() < 0.5:
@@ -230,12 +247,12 @@ class Generator:
         """Set the directive to null, which removes it."""
         config[name] = None
 
-    def together(self, config: dict, name: str) -> None:
+    def conflict(self, config: dict, name: str) -> None:
         """Add directives that are valid alone but may conflict."""
         port = self.random.randint(20000, 32000)
         combination = self.random.choice(FAULTS["together"])
         config.update({key: port if value == "PORT" else value for key, value in combination.items()})
 
-    def dead(self, config: dict, name: str) -> None:
+    def obsolete(self, config: dict, name: str) -> None:
         """Add an obsolete or test-only directive."""
         config[self.random.choice(FAULTS["dead"])] = self.random.choice([True, 5])

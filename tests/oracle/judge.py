@@ -28,16 +28,27 @@ import threading
 import time
 
 # These errors are caused by the host, not by the configuration.
-MACHINE = re.compile(
+HOST_ERROR = re.compile(
     r"Cannot assign requested address|Permission denied|Name or service not known|"
     r"Address family not supported|Name does not resolve|Temporary failure in name resolution"
 )
 # Keep the server in the foreground and its log on stdout. All other settings come from the candidate.
-OURS = ["--daemonize", "no", "--supervised", "no", "--syslog-enabled", "no", "--logfile", "", "--loglevel", "notice"]
+FOREGROUND_OPTIONS = [
+    "--daemonize",
+    "no",
+    "--supervised",
+    "no",
+    "--syslog-enabled",
+    "no",
+    "--logfile",
+    "",
+    "--loglevel",
+    "notice",
+]
 READY = re.compile(r"[Rr]eady to accept connections")
 
 
-def unprivileged():
+def get_user_options():
     """Return the Popen arguments that run the server as `redis` or `nobody` if this process is root."""
     if os.geteuid():
         return {}
@@ -54,28 +65,28 @@ class Server:
     """A redis-server in a temporary directory. Both are removed at the end of the block."""
 
     def __init__(self, text, files, options=()):
-        self.folder = tempfile.mkdtemp(prefix="oracle-")
-        run_as = unprivileged()
+        self.directory = tempfile.mkdtemp(prefix="oracle-")
+        run_as = get_user_options()
         for name, content in {**files, "redis.conf": text}.items():
-            with open(os.path.join(self.folder, name), "wb") as file:
-                file.write(content.replace("/ORACLE", self.folder).encode("utf-8", "surrogateescape"))
-        for name in [".", *os.listdir(self.folder)]:
-            os.chown(os.path.join(self.folder, name), run_as.get("user", -1), run_as.get("group", -1))
-        self.socket = os.path.join(self.folder, "ping.sock")
+            with open(os.path.join(self.directory, name), "wb") as file:
+                file.write(content.replace("/ORACLE", self.directory).encode("utf-8", "surrogateescape"))
+        for name in [".", *os.listdir(self.directory)]:
+            os.chown(os.path.join(self.directory, name), run_as.get("user", -1), run_as.get("group", -1))
+        self.socket = os.path.join(self.directory, "ping.sock")
         self.process = subprocess.Popen(
             [
                 "redis-server",
-                os.path.join(self.folder, "redis.conf"),
+                os.path.join(self.directory, "redis.conf"),
                 *(self.socket if one == "@SOCKET@" else one for one in options),
             ],
-            cwd=self.folder,
+            cwd=self.directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             start_new_session=True,
             **run_as,
         )
-        self.said = b""
+        self.output = b""
 
     def __enter__(self):
         return self
@@ -85,22 +96,22 @@ class Server:
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.stdout.close()
         self.process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.directory, ignore_errors=True)
 
-    def fatal(self, seconds=20):
+    def wait_for_start(self, seconds=20):
         """Return None once the server accepts connections, "" if it failed because of the host, or else its error."""
-        timer = signal_later(self.process, seconds)
+        timer = kill_after(self.process, seconds)
         try:
             for line in self.process.stdout:
-                self.said += line
+                self.output += line
                 if READY.search(line.decode("utf-8", "replace")):
                     return None
         finally:
             timer.cancel()
-        text = self.said.decode("utf-8", "replace")
-        return "" if MACHINE.search(text) else reason(text)
+        text = self.output.decode("utf-8", "replace")
+        return "" if HOST_ERROR.search(text) else extract_error(text)
 
-    def ask(self, *words, password=None):
+    def call(self, *words, password=None):
         """Send one command over the Unix socket and return the parsed reply."""
         with socket.socket(socket.AF_UNIX) as link:
             link.settimeout(10)
@@ -109,65 +120,67 @@ class Server:
                 for command in ([("AUTH", password)] if password else []) + [words]:
                     raw = [word.encode("utf-8", "surrogateescape") for word in command]
                     link.sendall(b"*%d\r\n" % len(raw) + b"".join(b"$%d\r\n%s\r\n" % (len(one), one) for one in raw))
-                    reply = answer(stream)
+                    reply = read_reply(stream)
                 return reply
 
 
-def signal_later(process, seconds):
+def kill_after(process, seconds):
     """Start and return a timer that kills the process after `seconds`."""
     timer = threading.Timer(seconds, process.kill)
     timer.start()
     return timer
 
 
-def answer(stream):
+def read_reply(stream):
     """Parse one RESP reply into a string, a list or None. Errors are strings that start with "-"."""
     line = stream.readline().rstrip(b"\r\n")
     mark, rest = line[:1], line[1:]
     if mark == b"$":
         return stream.read(int(rest) + 2)[:-2].decode("utf-8", "replace") if int(rest) >= 0 else None
     if mark == b"*":
-        return [answer(stream) for _ in range(int(rest))]
+        return [read_reply(stream) for _ in range(int(rest))]
     return ("-" if mark == b"-" else "") + rest.decode("utf-8", "replace")
 
 
-def reason(text):
+def extract_error(text):
     """Extract the cause of a startup failure from the server's log."""
     fatal = re.search(r"FATAL CONFIG FILE ERROR.*", text, re.S)
     lines = (fatal.group(0) if fatal else text).strip().splitlines()
     return " / ".join(line for line in lines[-6:])[-600:] or "exited without output"
 
 
-def judge(candidate, files):
+def check_candidate(candidate, files):
     """Return the result of try_candidate, retrying if the port is in use."""
     for attempt in range(3):
-        error = verdict(candidate, files)
+        error = try_candidate(candidate, files)
         if not error or "Address already in use" not in error:
             break
         time.sleep(0.2 * (attempt + 1))
     return error
 
 
-def verdict(candidate, files):
+def try_candidate(candidate, files):
     """Return None if the server starts with this candidate, or else the error."""
     ping = candidate.get("ping")
     try:
-        with Server(candidate["text"], files, OURS + (["--unixsocket", "@SOCKET@"] if ping else [])) as server:
-            startup_error = server.fatal()
+        with Server(
+            candidate["text"], files, FOREGROUND_OPTIONS + (["--unixsocket", "@SOCKET@"] if ping else [])
+        ) as server:
+            startup_error = server.wait_for_start()
             if startup_error is None and ping:
                 # An error such as NOAUTH or MASTERDOWN also counts as a reply.
-                return None if server.ask("PING") else "no reply to PING"
+                return None if server.call("PING") else "no reply to PING"
             return startup_error or None
     except OSError as error:
         return f"cannot run the server: {error}"
 
 
-def start(question):
+def check_candidates(request):
     """Return None or an error for each candidate, in order. Progress is printed to stderr."""
-    candidates, done, began = question["candidates"], 0, time.time()
+    candidates, done, began = request["candidates"], 0, time.time()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         verdicts = []
-        for one in pool.map(lambda one: judge(one, question["files"]), candidates):
+        for one in pool.map(lambda one: check_candidate(one, request["files"]), candidates):
             verdicts.append(one)
             done += 1
             if done % 500 == 0:
@@ -175,40 +188,42 @@ def start(question):
     return verdicts
 
 
-def facts(question):
+def collect_facts(request):
     """Return {version, listed, known, set} for a server with the default configuration."""
     with Server("port 0\n", {}, ["--unixsocket", "@SOCKET@"]) as server:
-        error = server.fatal()
+        error = server.wait_for_start()
         if error:
             raise SystemExit(error)
-        flat = server.ask("CONFIG", "GET", "*")
+        flat = server.call("CONFIG", "GET", "*")
         listed = dict(zip(flat[::2], flat[1::2]))
         known = {}
-        for name in sorted({*question["names"], *listed}):
-            pair = server.ask("CONFIG", "GET", name)
+        for name in sorted({*request["names"], *listed}):
+            pair = server.call("CONFIG", "GET", name)
             if len(pair) == 2:
                 known[name] = pair[1]
-        replies = {name: server.ask("CONFIG", "SET", name, value) for name, value in known.items()}
-        info = server.ask("INFO", "server")
+        replies = {name: server.call("CONFIG", "SET", name, value) for name, value in known.items()}
+        info = server.call("INFO", "server")
         found = re.search(r"(valkey)_version:(\S+)", info) or re.search(r"(redis)_version:(\S+)", info)
         version = " ".join(found.groups())
     return {"version": version, "listed": listed, "known": known, "set": replies}
 
 
-def read(question):
+def read_settings(request):
     """Start a server with a valid configuration, and return {name: CONFIG GET value}."""
-    with Server(question["text"], question["files"], [*OURS, "--unixsocket", "@SOCKET@"]) as server:
-        error = server.fatal()
+    with Server(request["text"], request["files"], [*FOREGROUND_OPTIONS, "--unixsocket", "@SOCKET@"]) as server:
+        error = server.wait_for_start()
         if error:
             raise SystemExit(error)
-        pairs = {name: server.ask("CONFIG", "GET", name, password=question["password"]) for name in question["names"]}
+        pairs = {name: server.call("CONFIG", "GET", name, password=request["password"]) for name in request["names"]}
     return {name: pair[1] if len(pair) == 2 and not str(pair).startswith("-") else pair for name, pair in pairs.items()}
 
 
 def main():
     """Read the request from stdin and write the result to stdout."""
-    question = json.load(sys.stdin)
-    json.dump({"start": start, "facts": facts, "read": read}[question["do"]](question), sys.stdout)
+    request = json.load(sys.stdin)
+    json.dump(
+        {"start": check_candidates, "facts": collect_facts, "read": read_settings}[request["do"]](request), sys.stdout
+    )
 
 
 if __name__ == "__main__":

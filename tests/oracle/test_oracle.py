@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import code_of
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from generate import NASTY, Generator
+from generate import SPECIAL_STRINGS, Generator
 
 HERE = pathlib.Path(__file__).parent
 SCHEMA = redis_schema.load()
@@ -30,10 +30,7 @@ HOSTS = (os.environ.get("CISTERN_ORACLE_HOSTS") or "cistern-oracle-redis7,cister
 # Cases in which validation is deliberately stricter than the server, as {reason: (maximum fraction of configurations,
 # pattern for format_signature())}. The generator mostly produces the first two.
 STRICTER = {
-    "non-canonical, obsolete or test-only directive name": (
-        0.06,
-        "REDIS_DIRECTIVE_(UNKNOWN|REMOVED)",
-    ),
+    "non-canonical, obsolete or test-only directive name": (0.06, "REDIS_DIRECTIVE_(UNKNOWN|REMOVED)"),
     "duplicate directive, where the last one would silently win": (0.06, "REDIS_DIRECTIVE_(NOT_REPEATABLE|DUPLICATE)"),
     "the server would truncate or adjust the value, or resolve it against its working directory": (
         0.03,
@@ -62,13 +59,13 @@ STRICTER = {
 FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watchdog-period"}
 
 
-def signature(problem, version):
+def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
     spec = redis.entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
     return f"{code_of(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
-def ask(host: str, question: dict) -> object:
+def run_probe(host: str, request: dict) -> object:
     """Run the probe script on a host with this request, and return its result."""
     python = ["python3", "-c", inspect.getsource(judge)]
     transport, _, target = host.partition(":")
@@ -76,7 +73,11 @@ def ask(host: str, question: dict) -> object:
     # Lab containers must be managed with the settings that they were started with.
     lab_exec = [str(HERE.parents[1] / "lab/podman"), "exec", "-i", host]
     done = subprocess.run(
-        [*start.get(transport, lab_exec), *python], input=json.dumps(question), stdout=subprocess.PIPE, text=True, check=False
+        [*start.get(transport, lab_exec), *python],
+        input=json.dumps(request),
+        stdout=subprocess.PIPE,
+        text=True,
+        check=False,
     )
     assert done.returncode == 0, f"the probe failed on {host}; see its output above"
     return json.loads(done.stdout)
@@ -85,11 +86,11 @@ def ask(host: str, question: dict) -> object:
 @pytest.fixture(scope="module", params=HOSTS)
 def server(request):
     """Return {host, version, listed, known, set} for one server."""
-    facts = ask(request.param, {"do": "facts", "names": sorted(SCHEMA)})
+    facts = run_probe(request.param, {"do": "facts", "names": sorted(SCHEMA)})
     return {"host": request.param, **facts}
 
 
-def known(version: str) -> dict:
+def find_supported_directives(version: str) -> dict:
     """Return {directive: schema entry} for the directives that this version supports."""
     spec = {name: redis.entry(name, SCHEMA, version) for name in SCHEMA}
     foreign = re.compile(r"\[REDIS_DIRECTIVE_(TOO_NEW|REMOVED|VALKEY_ONLY)\]")
@@ -100,7 +101,7 @@ def known(version: str) -> dict:
     }
 
 
-def certificate(folder: pathlib.Path) -> dict:
+def create_certificate(directory: pathlib.Path) -> dict:
     """Return {file name: PEM} with a key and a certificate for the TLS candidates."""
     subprocess.run(
         [
@@ -115,17 +116,17 @@ def certificate(folder: pathlib.Path) -> dict:
             "-days",
             "2",
             "-keyout",
-            folder / "key",
+            directory / "key",
             "-out",
-            folder / "crt",
+            directory / "crt",
         ],
         check=True,
         capture_output=True,
     )
-    return {"tls.key": (folder / "key").read_text(), "tls.crt": (folder / "crt").read_text()}
+    return {"tls.key": (directory / "key").read_text(), "tls.crt": (directory / "crt").read_text()}
 
 
-def text_of(config: dict) -> str:
+def render_config(config: dict) -> str:
     """Render a configuration as redis.conf. Values that cannot be quoted are written as a naive template would."""
     try:
         return "\n".join(redis.to_lines(config, SCHEMA)) + "\n"
@@ -136,13 +137,13 @@ def text_of(config: dict) -> str:
 def test_validation_agrees_with_server(server, tmp_path):
     """Every accepted configuration starts, and STRICTER explains every rejected one that starts."""
     host, version = server["host"], server["version"]
-    configs = Generator(SCHEMA, known(version), SEED).candidates(COUNT)
+    configs = Generator(SCHEMA, find_supported_directives(version), SEED).candidates(COUNT)
     found = [redis.problems(config, SCHEMA, version) for config in configs]
     # Give each candidate its own port, because they run concurrently.
-    texts = [text_of({"port": 20000 + number % 12000, **config}) for number, config in enumerate(configs)]
+    texts = [render_config({"port": 20000 + number % 12000, **config}) for number, config in enumerate(configs)]
     print(f"\n{host}: {version}, {len(configs)} configurations, seed {SEED}", flush=True)
-    files = {"users.acl": "", "more.conf": "# nothing\n", **certificate(tmp_path)}
-    verdicts = ask(
+    files = {"users.acl": "", "more.conf": "# nothing\n", **create_certificate(tmp_path)}
+    verdicts = run_probe(
         host,
         {
             "do": "start",
@@ -163,7 +164,7 @@ def test_validation_agrees_with_server(server, tmp_path):
                 (
                     explanation
                     for explanation, (_share, pattern) in STRICTER.items()
-                    if any(re.match(pattern, signature(one, version)) for one in problems)
+                    if any(re.match(pattern, format_signature(one, version)) for one in problems)
                 ),
                 None,
             )
@@ -184,21 +185,25 @@ def test_validation_agrees_with_server(server, tmp_path):
         print(f"rejected for no listed reason: {[(one.key, one.value, one.message) for one in problems]}\n{text}")
     assert not fatal
     assert not unexplained
-    assert {explanation: number for explanation, number in stricter.items() if number > max(3, STRICTER[explanation][0] * len(configs))} == {}
+    assert {
+        explanation: number
+        for explanation, number in stricter.items()
+        if number > max(3, STRICTER[explanation][0] * len(configs))
+    } == {}
     assert min(both, neither) >= len(configs) // 5, "the generator must produce both valid and invalid configurations"
 
 
 def test_special_characters_reach_the_server_unchanged(server):
     names = ["requirepass", "masterauth", "masteruser", "syslog-ident", "tls-ciphers", "dbfilename"]
-    for text in NASTY:
+    for text in SPECIAL_STRINGS:
         config = {"port": 0, **dict.fromkeys(names[:-1], text), "dbfilename": re.sub(r"[/\\]", "_", text)[:50]}
         assert redis.problems({**config, "unixsocket": "/x"}, SCHEMA, server["version"]) == []
-        question = {"do": "read", "files": {}, "text": text_of(config), "password": text, "names": names}
-        assert ask(server["host"], question) == {name: config[name] for name in names}
+        request = {"do": "read", "files": {}, "text": render_config(config), "password": text, "names": names}
+        assert run_probe(server["host"], request) == {name: config[name] for name in names}
 
 
 def test_schema_lists_the_same_directives_as_server(server):
-    names = known(server["version"])
+    names = find_supported_directives(server["version"])
     missing = sorted(set(server["listed"]) - set(names) - FOR_TESTS)
     invented = sorted(name for name, line in names.items() if not line.get("file_only") and name not in server["known"])
     assert not missing
@@ -209,7 +214,7 @@ def test_schema_defaults_match_server(server):
     overridden = {"port", "unixsocket", "dir", "pidfile"}  # set by the probe
     wrong = {
         name: (line["default"], server["known"].get(name))
-        for name, line in known(server["version"]).items()
+        for name, line in find_supported_directives(server["version"]).items()
         if name not in overridden
         and "default" in line
         and not line.get("file_only")
@@ -222,7 +227,9 @@ def test_schema_live_flags_match_config_set(server):
     """CONFIG SET with the current value fails for exactly those directives that the schema marks as not live."""
     refusal = re.compile("immutable|protected config|Unsupported CONFIG|Unknown option")
     refused = {name for name, reply in server["set"].items() if refusal.search(str(reply))}
-    names = {name: line for name, line in known(server["version"]).items() if not line.get("file_only")}
+    names = {
+        name: line for name, line in find_supported_directives(server["version"]).items() if not line.get("file_only")
+    }
     wrong = {
         name: server["set"].get(name)
         for name in names

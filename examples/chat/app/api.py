@@ -9,24 +9,24 @@ from fastapi.responses import StreamingResponse
 from pydantic import StringConstraints
 
 from app.chat import Chat
-from app.request import Me, noted, token
+from app.request import Me, create_token, track_response
 
-LARGEST = 2**63 - 1
-Id = Annotated[int, Path(ge=1, le=LARGEST)]
-Limit, Offset = Annotated[int, Query(ge=1, le=100)], Annotated[int, Query(ge=0, le=LARGEST)]
+MAX_BIGINT = 2**63 - 1
+Id = Annotated[int, Path(ge=1, le=MAX_BIGINT)]
+Limit, Offset = Annotated[int, Query(ge=1, le=100)], Annotated[int, Query(ge=0, le=MAX_BIGINT)]
 # User names and email addresses are part of cache keys, so they must not contain the separator ":".
 Name = Annotated[str, StringConstraints(pattern=r"^[\w.-]{2,32}$")]
 Email = Annotated[str, StringConstraints(pattern=r"^[^\s:@\x00]+@[^\s:@\x00]+$", max_length=254), Body()]
 Text = Annotated[str, StringConstraints(pattern=r"^[^\x00]+$", max_length=4000), Body(embed=True)]
 MESSAGES = "/conversations/{user1}/{user2}/messages"
-router = APIRouter(dependencies=[Depends(noted)])
+router = APIRouter(dependencies=[Depends(track_response)])
 
 
-def _running(request: Request):
+def _get_chat(request: Request):
     return request.app.state.chat
 
 
-def _other(user1: Id, user2: Id, me: Me):
+def _authorize_partner(user1: Id, user2: Id, me: Me):
     """Return the other member of the conversation. Respond 403 to non-members, even if it does not exist."""
     if me not in (user1, user2):
         raise HTTPException(403, "You are not a member of this conversation.")
@@ -35,80 +35,84 @@ def _other(user1: Id, user2: Id, me: Me):
     return user2 if me == user1 else user1
 
 
-Running = Annotated[Chat, Depends(_running)]
-Other = Annotated[int, Depends(_other)]
+ChatService = Annotated[Chat, Depends(_get_chat)]
+Other = Annotated[int, Depends(_authorize_partner)]
 
 
 @router.post("/users", status_code=201)
-async def register(username: Annotated[Name, Body()], email: Email, chat: Running, request: Request):
+async def register(username: Annotated[Name, Body()], email: Email, chat: ChatService, request: Request):
     user = await chat.register(username, email)
     if user is None:
         raise HTTPException(409, "This user name or email address is already registered.")
-    return {**user, "token": token(request.app.state.session_key, user["user_id"])}
+    return {**user, "token": create_token(request.app.state.session_key, user["user_id"])}
 
 
 @router.get("/users")
-async def find_user(username: Name, chat: Running, _me: Me):
-    return _public((await chat.users("username", [username]))[0])
+async def find_user(username: Name, chat: ChatService, _me: Me):
+    return _select_public_fields((await chat.users("username", [username]))[0])
 
 
 @router.get("/users/{user_id}")
-async def user(user_id: Id, chat: Running, _me: Me):
-    return _public((await chat.users("user_id", [user_id]))[0])
+async def user(user_id: Id, chat: ChatService, _me: Me):
+    return _select_public_fields((await chat.users("user_id", [user_id]))[0])
 
 
 @router.put("/presence", status_code=204)
-async def presence(online: Annotated[bool, Body(embed=True)], chat: Running, me: Me):
+async def presence(online: Annotated[bool, Body(embed=True)], chat: ChatService, me: Me):
     await chat.presence.set(me, online)
 
 
 @router.get("/conversations")
-async def conversations(chat: Running, me: Me) -> list[dict]:
+async def conversations(chat: ChatService, me: Me) -> list[dict]:
     """List the caller's conversations, newest first. `online` is null while the cache is unavailable."""
     partners, unread = await gather(chat.partners(me), chat.unread(me))
     users, online = await gather(chat.users("user_id", partners), chat.presence.online(partners))
     states = [(unread.get(str(each), 0), None if online is None else each in online) for each in partners]
-    return [{**_public(user), "unread": count, "online": is_online} for user, (count, is_online) in zip(users, states) if user]
+    return [
+        {**_select_public_fields(user), "unread": count, "online": is_online}
+        for user, (count, is_online) in zip(users, states)
+        if user
+    ]
 
 
 @router.get("/unread-count")
-async def unread_count(chat: Running, me: Me):
+async def unread_count(chat: ChatService, me: Me):
     return {"unread": sum((await chat.unread(me)).values())}
 
 
 @router.get(MESSAGES)
-async def messages(chat: Running, me: Me, other: Other, limit: Limit = 20, offset: Offset = 0) -> list[dict]:
+async def messages(chat: ChatService, me: Me, other: Other, limit: Limit = 20, offset: Offset = 0) -> list[dict]:
     return await chat.messages(me, other, limit=limit, offset=offset)
 
 
 @router.post(MESSAGES, status_code=201)
-async def send(body: Text, chat: Running, me: Me, other: Other):
-    _found((await chat.users("user_id", [other]))[0], "User not found.")
+async def send(body: Text, chat: ChatService, me: Me, other: Other):
+    _require((await chat.users("user_id", [other]))[0], "User not found.")
     return await chat.write("message_sent", me, other, chat.database.send(me, other, body))
 
 
 @router.patch(MESSAGES + "/{message_id}")
-async def edit(message_id: Id, body: Text, chat: Running, me: Me, other: Other):
+async def edit(message_id: Id, body: Text, chat: ChatService, me: Me, other: Other):
     change = chat.database.edit(me, other, message_id, body)
     edited = await chat.write("message_updated", me, other, change, message_id=message_id)
-    return _found(edited, "Message not found.")
+    return _require(edited, "Message not found.")
 
 
 @router.delete(MESSAGES + "/{message_id}", status_code=204)
-async def delete(message_id: Id, chat: Running, me: Me, other: Other):
+async def delete(message_id: Id, chat: ChatService, me: Me, other: Other):
     change = chat.database.delete(me, other, message_id)
-    _found(await chat.write("message_deleted", me, other, change, message_id=message_id), "Message not found.")
+    _require(await chat.write("message_deleted", me, other, change, message_id=message_id), "Message not found.")
 
 
 @router.post("/conversations/{user1}/{user2}/read", status_code=204)
-async def mark_read(chat: Running, me: Me, other: Other):
+async def mark_read(chat: ChatService, me: Me, other: Other):
     await chat.write("messages_read", other, me, chat.database.mark_read(me, other), user_id=me)
 
 
 @router.get("/health")
-async def health(chat: Running, response: Response):
+async def health(chat: ChatService, response: Response):
     """Respond 200 while the database is reachable. Without the cache, the status is `degraded`."""
-    reason = chat.cache.server.away
+    reason = chat.cache.server.unavailable_reason
     state = {"status": "degraded" if reason else "ok", "database": "ok", "cache": reason or "ok"}
     try:
         await chat.database.users("user_id", [])
@@ -119,23 +123,23 @@ async def health(chat: Running, response: Response):
 
 
 @router.get("/cache/stats")
-async def cache_stats(chat: Running):
+async def cache_stats(chat: ChatService):
     return chat.cache.stats()
 
 
 @router.get("/stream")
-async def stream(chat: Running, me: Me):
+async def stream(chat: ChatService, me: Me):
     """Stream Server-Sent Events: `changed` when the caller's data changes, and cache statistics every second."""
     return StreamingResponse(chat.live.events(me), 200, {"Cache-Control": "no-store"}, "text/event-stream")
 
 
-def _found(value, message):
+def _require(value, message):
     if not value:
         raise HTTPException(404, message)
     return value
 
 
-def _public(user):
+def _select_public_fields(user):
     """Return the fields of a user that other users may see."""
-    _found(user, "User not found.")
+    _require(user, "User not found.")
     return {"user_id": user["user_id"], "username": user["username"]}

@@ -8,13 +8,13 @@ from redis.asyncio.retry import Retry
 from redis.asyncio.sentinel import Sentinel
 from redis.backoff import NoBackoff
 
-from app.settings import endpoints
+from app.settings import parse_endpoints
 
 # Timeout in seconds for one Redis reply. It is short, so that requests can fall back to the database.
-PATIENCE = 1.0
+SOCKET_TIMEOUT = 1.0
 
 
-def connect(settings, met=None):
+def connect(settings, on_connect=None):
     """Return a client that has not connected yet.
 
     Except in Cluster mode, `on_connect(connection)` initializes each new connection and may raise to reject it.
@@ -22,23 +22,23 @@ def connect(settings, met=None):
     ca = settings.redis_tls_ca
     client_certificate = {"ssl_certfile": settings.redis_tls_cert, "ssl_keyfile": settings.redis_tls_key}
     shared = {"ssl": True, "ssl_ca_certs": ca, "ssl_check_hostname": True, **client_certificate} if ca else {}
-    shared |= {"socket_timeout": PATIENCE, "socket_connect_timeout": PATIENCE}
+    shared |= {"socket_timeout": SOCKET_TIMEOUT, "socket_connect_timeout": SOCKET_TIMEOUT}
     login = {"username": settings.redis_username, "password": settings.redis_password.get_secret_value() or None}
     retry = Retry(NoBackoff(), int(settings.redis_retry_on_timeout))
     options = {**shared, **login, "max_connections": settings.redis_max_connections, "retry": retry}
     if settings.redis_cluster_nodes:
-        nodes = [ClusterNode(address, port) for address, port in endpoints(settings.redis_cluster_nodes)]
+        nodes = [ClusterNode(address, port) for address, port in parse_endpoints(settings.redis_cluster_nodes)]
         return RedisCluster(startup_nodes=nodes, **options)
-    options["redis_connect_func"] = met
+    options["redis_connect_func"] = on_connect
     if settings.redis_sentinels:
         shared["password"] = settings.redis_sentinel_password.get_secret_value() or None
-        sentinels = Sentinel(endpoints(settings.redis_sentinels), sentinel_kwargs=shared)
+        sentinels = Sentinel(parse_endpoints(settings.redis_sentinels), sentinel_kwargs=shared)
         return sentinels.master_for(settings.redis_sentinel_master, **options)
     url = urlsplit(settings.redis_url)
     return Redis(host=url.hostname, port=url.port or 6379, db=int(url.path.strip("/") or 0), **options)
 
 
-def primary(client):
+def get_primary_endpoint(client):
     """Return "address:port" of the primary that the client currently uses."""
     pool = client.connection_pool
     address, port = getattr(pool, "master_address", None) or map(pool.connection_kwargs.get, ("host", "port"))

@@ -12,20 +12,22 @@ from psycopg import AsyncConnection
 from psycopg.rows import dict_row
 from psycopg_pool import AsyncConnectionPool
 
-PATIENCE = 8  # seconds that a request waits for a connection
-ALIVE = {"connect_timeout": PATIENCE, "keepalives_idle": 5, "keepalives_interval": 2, "keepalives_count": 3}
+CONNECT_TIMEOUT = 8  # seconds that a request waits for a connection
+KEEPALIVE = {"connect_timeout": CONNECT_TIMEOUT, "keepalives_idle": 5, "keepalives_interval": 2, "keepalives_count": 3}
 OPTIONS = "-c statement_timeout=5s -c timezone=UTC"
 COUNTER = "WHERE user_id = %s AND conversation_id = %s"
-OWN = "conversation_id = %s AND sender_id = %s AND message_id"
+SENDER_MESSAGE = "conversation_id = %s AND sender_id = %s AND message_id"
 
 
 class Database:
     def __init__(self, url):
         self.url = url
-        options = {"row_factory": dict_row, "options": OPTIONS, **ALIVE}
+        options = {"row_factory": dict_row, "options": OPTIONS, **KEEPALIVE}
         # Check connections on checkout, to replace those closed by a server restart.
         check = AsyncConnectionPool.check_connection
-        self.pool = AsyncConnectionPool(url, kwargs=options, check=check, max_size=10, timeout=PATIENCE, open=False)
+        self.pool = AsyncConnectionPool(
+            url, kwargs=options, check=check, max_size=10, timeout=CONNECT_TIMEOUT, open=False
+        )
 
     @asynccontextmanager
     async def _transaction(self):
@@ -45,7 +47,7 @@ class Database:
 
     async def notifications(self):
         """Yield ("", {}, False) once listening, then each payload sent by `notify`, until the connection fails."""
-        async with await AsyncConnection.connect(self.url, autocommit=True, **ALIVE) as connection:
+        async with await AsyncConnection.connect(self.url, autocommit=True, **KEEPALIVE) as connection:
             await connection.execute("LISTEN chat")
             await self.pool.check()  # after a reconnect, pooled connections are probably broken too
             yield "", {}, False
@@ -71,28 +73,32 @@ class Database:
     async def partners(self, user):
         """Return the IDs of a user's conversation partners, newest conversation first."""
         async with self._transaction() as rows:
-            return [row["user_id"] for row in await _members(rows, user)]
+            return [row["user_id"] for row in await _list_partners(rows, user)]
 
     async def unread(self, user):
         """Return {partner ID: unread count}. The IDs are strings, as JSON requires."""
         async with self._transaction() as rows:
             counters = await rows("SELECT * FROM unread_counters WHERE user_id = %s AND unread > 0", user)
-            members = {row["conversation_id"]: str(row["user_id"]) for row in await _members(rows, user)}
+            members = {row["conversation_id"]: str(row["user_id"]) for row in await _list_partners(rows, user)}
             return {members[row["conversation_id"]]: row["unread"] for row in counters}
 
     async def mark_read(self, user, other):
         async with self._transaction() as rows:
-            await rows(f"UPDATE unread_counters SET unread = 0 {COUNTER}", user, await _conversation(rows, user, other))
+            await rows(
+                f"UPDATE unread_counters SET unread = 0 {COUNTER}", user, await _find_conversation(rows, user, other)
+            )
 
     async def messages(self, user, other, limit, offset):
         """Return the messages between two users, newest first."""
         async with self._transaction() as rows:
             page = "SELECT * FROM messages WHERE conversation_id = %s ORDER BY message_id DESC LIMIT %s OFFSET %s"
-            return await rows(page, await _conversation(rows, user, other), limit, offset)
+            return await rows(page, await _find_conversation(rows, user, other), limit, offset)
 
     async def send(self, sender, receiver, body):
         async with self._transaction() as rows:
-            conversation = await _conversation(rows, sender, receiver) or await _begin(rows, sender, receiver)
+            conversation = await _find_conversation(rows, sender, receiver) or await _create_conversation(
+                rows, sender, receiver
+            )
             # Lock the counter first, as `delete` does, so that the two are serialized.
             await rows(f"UPDATE unread_counters SET unread = unread + 1 {COUNTER}", receiver, conversation)
             insert = "INSERT INTO messages (conversation_id, sender_id, body) VALUES (%s, %s, %s) RETURNING *"
@@ -101,44 +107,46 @@ class Database:
     async def edit(self, sender, receiver, message, body):
         """Update and return a message. Return None if the sender has no such message."""
         async with self._transaction() as rows:
-            parameters = (await _conversation(rows, sender, receiver), sender, message)
-            found = await rows(f"UPDATE messages SET body = %s WHERE {OWN} = %s RETURNING *", body, *parameters)
+            parameters = (await _find_conversation(rows, sender, receiver), sender, message)
+            found = await rows(
+                f"UPDATE messages SET body = %s WHERE {SENDER_MESSAGE} = %s RETURNING *", body, *parameters
+            )
             return found[0] if found else None
 
     async def delete(self, sender, receiver, message):
         """Delete a message, and return whether it existed. Decrement the unread count if it was unread."""
         async with self._transaction() as rows:
-            conversation = await _conversation(rows, sender, receiver)
+            conversation = await _find_conversation(rows, sender, receiver)
             await rows(f"SELECT unread FROM unread_counters {COUNTER} FOR UPDATE", receiver, conversation)
             parameters = (conversation, sender, message)
-            deleted = await rows(f"DELETE FROM messages WHERE {OWN} = %s RETURNING message_id", *parameters)
+            deleted = await rows(f"DELETE FROM messages WHERE {SENDER_MESSAGE} = %s RETURNING message_id", *parameters)
             if deleted:
-                [newer] = await rows(f"SELECT count(*) FROM messages WHERE {OWN} > %s", *parameters)
+                [newer] = await rows(f"SELECT count(*) FROM messages WHERE {SENDER_MESSAGE} > %s", *parameters)
                 decrement = f"UPDATE unread_counters SET unread = unread - 1 {COUNTER} AND unread > %s"
                 await rows(decrement, receiver, conversation, newer["count"])
             return bool(deleted)
 
 
-async def _conversations(rows, user):
+async def _list_conversations(rows, user):
     return [row["conversation_id"] for row in await rows("SELECT * FROM unread_counters WHERE user_id = %s", user)]
 
 
-async def _members(rows, user):
+async def _list_partners(rows, user):
     """Return the other member of each conversation of a user."""
     others = "SELECT * FROM conversation_members WHERE conversation_id = ANY(%s) AND user_id <> %s"
-    return await rows(f"{others} ORDER BY conversation_id DESC", await _conversations(rows, user), user)
+    return await rows(f"{others} ORDER BY conversation_id DESC", await _list_conversations(rows, user), user)
 
 
-async def _conversation(rows, user, other):
+async def _find_conversation(rows, user, other):
     """Return the ID of the conversation between two users, or None."""
-    both = set(await _conversations(rows, user)) & set(await _conversations(rows, other))
+    both = set(await _list_conversations(rows, user)) & set(await _list_conversations(rows, other))
     return min(both, default=None)
 
 
-async def _begin(rows, *users):
+async def _create_conversation(rows, *users):
     """Create a conversation and return its ID. The lock handles two users who write to each other at once."""
     await rows("SELECT pg_advisory_xact_lock(%s, %s)", *sorted(user % 2**31 for user in users))
-    conversation = await _conversation(rows, *users)
+    conversation = await _find_conversation(rows, *users)
     if conversation is None:
         [created] = await rows("INSERT INTO conversations DEFAULT VALUES RETURNING conversation_id")
         conversation = created["conversation_id"]

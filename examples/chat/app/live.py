@@ -17,7 +17,7 @@ class Live:
         """Notify all processes of a committed change, ignoring failures. Email addresses are omitted."""
         with suppress(psycopg.OperationalError):
             public_values = {name: values[name] for name in values if name != "email"}
-            await self._database.notify([event, public_values, bool(self._server.away)])
+            await self._database.notify([event, public_values, bool(self._server.unavailable_reason)])
 
     async def listen(self):
         """Forward notifications until the connection fails.
@@ -27,7 +27,7 @@ class Live:
         with suppress(psycopg.OperationalError):
             async for event, values, missed in self._database.notifications():
                 # If the sender could not reach the cache, invalidate on its behalf.
-                await self._server.drop(event, values, now=missed and not self._server.away)
+                await self._server.invalidate(event, values, now=missed and not self._server.unavailable_reason)
                 for changed, user in self._browsers.items():
                     if not event or user in values.values():
                         changed.set()

@@ -17,22 +17,22 @@ from app.database import Database
 from app.live import Live
 from app.policy import Policy
 from app.presence import Presence
-from app.server import PROBE, Server, log
+from app.server import PROBE_SECONDS, CacheServer, log
 from app.settings import Settings
 
 
 @asynccontextmanager
 async def lifespan(app):
     settings = Settings()
-    server = Server(settings, Policy(settings.cache_policy, PAGES))
+    server = CacheServer(settings, Policy(settings.cache_policy, PAGES))
     cache, database = Cache(server), Database(settings.database_url.get_secret_value())
     app.state.session_key = settings.session_key.get_secret_value()
     app.state.chat = chat = Chat(cache, database, Presence(server), Live(database, server, cache.stats))
     await database.pool.open()
-    await server.look()
+    await server.probe()
     steps = [
-        (server.look, server.pause),
-        (chat.live.listen, lambda: PROBE),
+        (server.probe, server.next_probe_delay),
+        (chat.live.listen, lambda: PROBE_SECONDS),
         (chat.warm, lambda: min(server.policy.ttls) / 2),
     ]
     tasks = [asyncio.create_task(_repeat(*step)) for step in steps]
@@ -57,11 +57,11 @@ app.mount("/", StaticFiles(directory=Path(__file__).with_name("page"), html=True
 
 
 @app.exception_handler(psycopg.OperationalError)
-async def _no_database(_request, _error):
+async def _handle_database_error(_request, _error):
     return JSONResponse({"detail": "The database is unavailable. Try again."}, 503, {"Retry-After": "1"})
 
 
 @app.exception_handler(RequestValidationError)
-async def _refused(_request, error):
+async def _handle_invalid_request(_request, error):
     """Report the location and cause of each error. The input is omitted because it may not be valid text."""
     return JSONResponse({"detail": [{"where": each["loc"], "what": each["msg"]} for each in error.errors()]}, 422)

@@ -15,33 +15,35 @@ class Policy:
         self.pages, self.ttls = pages, [spec["ttl"] for spec in self.families.values()] or [3600]
 
     def key(self, family, values):
-        return _filled(self.families[family]["key"], values)
+        return _substitute(self.families[family]["key"], values)
 
-    def milliseconds(self, family, share=1.0):
+    def ttl_ms(self, family, fraction=1.0):
         """Return `fraction` of the family's TTL in ms, reduced by random jitter so that keys do not expire together."""
         spec = self.families[family]
-        return max(1000, int(spec["ttl"] * 1000 * share * (1 - random.random() * spec["jitter"] / 100)))
+        return max(1000, int(spec["ttl"] * 1000 * fraction * (1 - random.random() * spec["jitter"] / 100)))
 
-    def dropped_by(self, event, values):
+    def invalidated_by(self, event, values):
         """Return the (keys, glob patterns) that an event invalidates. Rules with a missing argument are skipped."""
         keys, globs = set(), set()
         quoted = {name: re.sub(r"[*?\[\]\\]", r"\\\g<0>", str(value)) for name, value in values.items()}
         for spec in self.families.values():
             for rule in spec["invalidated_by"].get(event) or ():
                 if values.keys() >= {*PLACEHOLDER.findall(rule)}:
-                    known = self._known(spec["key"], rule, values)
+                    known = self._expand_rule(spec["key"], rule, values)
                     keys.update(known)
-                    globs.update([] if known else [_filled(rule, quoted)])
+                    globs.update([] if known else [_substitute(rule, quoted)])
         return keys, globs
 
-    def _known(self, key, rule, values):
+    def _expand_rule(self, key, rule, values):
         """Expand a rule to exact keys, which avoids a SCAN for each message. Return [] if the rule requires SCAN."""
         stem, star, rest = rule.partition("*")
         tail = ":".join(key.split(":")[stem.count(":") :]) if star else ""
         if rest or (star and not (stem.endswith(":") and self.pages[0].keys() >= {*PLACEHOLDER.findall(tail)})):
             return []
-        return [_filled(stem, values) + _filled(tail, page) for page in (self.pages if star else [{}])]
+        return [_substitute(stem, values) + _substitute(tail, page) for page in (self.pages if star else [{}])]
 
 
-def _filled(text, values):
-    return PLACEHOLDER.sub(lambda at: f"{{{values[at[1]]}}}" if at[0][1] == "<" else str(values[at[1]]), text)
+def _substitute(text, values):
+    return PLACEHOLDER.sub(
+        lambda match: f"{{{values[match[1]]}}}" if match[0][1] == "<" else str(values[match[1]]), text
+    )

@@ -12,26 +12,26 @@ from fastapi.security import HTTPAuthorizationCredentials, HTTPBearer
 _response = ContextVar("response", default=None)
 
 
-def token(key, user):
+def create_token(key, user):
     """Return the signed user ID that is issued at registration. Replace this with your own authentication."""
     return f"{user}.{hmac.new(key.encode(), str(user).encode(), hashlib.sha256).hexdigest()}"
 
 
-async def _signed_in(request: Request, bearer: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
+async def _authenticate(request: Request, bearer: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]):
     user = bearer.credentials.partition(".")[0]
-    if not hmac.compare_digest(bearer.credentials.encode(), token(request.app.state.session_key, user).encode()):
+    if not hmac.compare_digest(bearer.credentials.encode(), create_token(request.app.state.session_key, user).encode()):
         raise HTTPException(401, "Invalid token.")
     return int(user)
 
 
-Me = Annotated[int, Depends(_signed_in)]
+Me = Annotated[int, Depends(_authenticate)]
 
 
-async def noted(response: Response):
+async def track_response(response: Response):
     _response.set(response)
 
 
-def note(source, family, began):
+def record_timing(source, family, began):
     """Add a Server-Timing entry for a read from `cache` or `database`. Browser developer tools display it."""
     if _response.get():
         spent = (time.perf_counter() - began) * 1000

@@ -32,7 +32,7 @@ class Settings(BaseSettings):
         return (dotenv_settings,)
 
 
-def endpoints(text):
+def parse_endpoints(text):
     """Parse `192.0.2.1:6379,[2001:db8::1]:6379` into [(address, port)]."""
     pairs = [each.rsplit(":", 1) for each in text.split(",")]
     return [(address.strip("[]"), int(port)) for address, port in pairs]

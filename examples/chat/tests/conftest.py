@@ -16,7 +16,7 @@ ADDRESSES = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 
 
 @pytest.fixture(scope="session")
-def folder():
+def directory():
     path = Path(tempfile.mkdtemp(prefix="chat-"))
     path.chmod(0o755)
     yield path
@@ -29,14 +29,18 @@ def ports():
 
 
 @pytest.fixture(scope="session")
-def env(folder, ports):
+def env(directory, ports):
     """Return the generated `.env`. Validation rejects loopback addresses, so they are substituted afterwards."""
     hosts = {f"cache{n}": {"ansible_host": f"192.0.2.{n}", "redis_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     cache = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_password": PASSWORD}
     cache |= {"redis_port": ports["redis"], "redis_sentinel_port": ports["sentinel"]}
     citus = {"citus_password": DATABASE_PASSWORD, "citus_port": ports["postgres"], "citus_clients": ["192.0.2.0/24"]}
-    app = {"app_env_path": f"{folder}/srv/.env", "app_env": {"SESSION_KEY": "sixteen letters."}}
-    app |= {"app_env_database_sslmode": "require", "app_env_owner": folder.owner(), "app_env_group": folder.group()}
+    app = {"app_env_path": f"{directory}/srv/.env", "app_env": {"SESSION_KEY": "sixteen letters."}}
+    app |= {
+        "app_env_database_sslmode": "require",
+        "app_env_owner": directory.owner(),
+        "app_env_group": directory.group(),
+    }
     groups = {
         "redis": {"children": {"cache": {"hosts": hosts, "vars": cache}}},
         "citus": {
@@ -47,37 +51,37 @@ def env(folder, ports):
         },
         "app": {"hosts": {"app1": app}},
     }
-    (folder / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
+    (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
     python = ROOT / ".venv/bin/python"
-    command = [python.with_name("ansible-playbook"), "-i", folder / "hosts.yml", "-c", "local"]
+    command = [python.with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={python} ansible_become=false", ROOT / "playbooks/app_env.yml"]
     done = subprocess.run(command, cwd=ROOT, env={**os.environ, "ANSIBLE_NOCOLOR": "1"}, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
-    return (folder / "srv/.env").read_text(encoding="utf-8").replace("192.0.2.", "127.0.0.")
+    return (directory / "srv/.env").read_text(encoding="utf-8").replace("192.0.2.", "127.0.0.")
 
 
 @pytest.fixture(scope="session")
-def database(folder, ports):
-    server = Postgres(folder / "postgres", ports["postgres"], DATABASE_PASSWORD)
+def database(directory, ports):
+    server = Postgres(directory / "postgres", ports["postgres"], DATABASE_PASSWORD)
     yield server
     server.stop(signal.SIGQUIT)
 
 
-def knows_all(state):
+def has_discovered_all(state):
     return state["num-other-sentinels"] == state["num-slaves"] == 2
 
 
 class Caches:
     """A primary with two replicas, and their Sentinels."""
 
-    def __init__(self, folder, ports):
+    def __init__(self, directory, ports):
         first, port = ADDRESSES[0], ports["redis"]
         self.servers = {
-            address: Redis(folder / f"redis-{address}", address, port, PASSWORD, address != first and first)
+            address: Redis(directory / f"redis-{address}", address, port, PASSWORD, address != first and first)
             for address in ADDRESSES
         }
         self.sentinels = [
-            Redis(folder / f"sentinel-{address}", address, ports["sentinel"], PASSWORD, monitors=(first, port))
+            Redis(directory / f"sentinel-{address}", address, ports["sentinel"], PASSWORD, monitors=(first, port))
             for address in ADDRESSES
         ]
 
@@ -90,9 +94,9 @@ class Caches:
         for sentinel in self.sentinels:
             sentinel.start()
         for sentinel in self.sentinels:
-            wait(lambda at=sentinel.client: knows_all(at.sentinel_master("cache")), "the Sentinels")
+            wait(lambda at=sentinel.client: has_discovered_all(at.sentinel_master("cache")), "the Sentinels")
 
-    def whole(self):
+    def is_healthy(self):
         """Return whether the Sentinels agree on a primary that has both replicas. Earlier tests may cause failovers."""
         seen = [sentinel.client.sentinel_master("cache") for sentinel in self.sentinels]
         agreed = len({each["ip"] for each in seen}) == 1 and all(each["flags"] == "master" for each in seen)
@@ -105,8 +109,8 @@ class Caches:
 
 
 @pytest.fixture(scope="session")
-def caches(folder, ports):
-    deployment = Caches(folder, ports)
+def caches(directory, ports):
+    deployment = Caches(directory, ports)
     deployment.start()
     yield deployment
     for program in [*deployment.sentinels, *deployment.servers.values()]:
@@ -120,8 +124,8 @@ def url(request):
 
 
 @pytest.fixture(scope="session")
-def started(folder, env, database, caches):
-    program = Application(folder / "application", env).start()
+def started(directory, env, database, caches):
+    program = Application(directory / "application", env).start()
     yield program.url
     program.stop()
     print(program.log())

@@ -26,7 +26,7 @@ class Person:
         assert answer.status_code == 201, answer.text
         return cls(client, answer.json())
 
-    async def ask(self, method, path, **options):
+    async def request(self, method, path, **options):
         """Send a request and return the decoded JSON body. Retry while the application responds with 503."""
         for _each in range(20):
             answer = await self.client.request(method, path, headers=self.headers, **options)
@@ -36,25 +36,25 @@ class Person:
         assert answer.status_code < 300, f"{method} {path}: {answer.status_code} {answer.text}"
         return answer.json() if answer.content else None
 
-    def with_(self, other):
+    def conversation_path(self, other):
         return f"/conversations/{self.id}/{other.id}"
 
 
-class Hosts(httpx.AsyncBaseTransport):
+class RoundRobinTransport(httpx.AsyncBaseTransport):
     """Round-robin load balancer. A request moves to the next host if its connection is refused or reset."""
 
     def __init__(self, urls):
-        self.ends, self.tries = itertools.cycle(map(httpx.URL, urls)), len(urls)
+        self.endpoints, self.tries = itertools.cycle(map(httpx.URL, urls)), len(urls)
         self.transport = httpx.AsyncHTTPTransport(limits=httpx.Limits(max_connections=200))
 
     async def handle_async_request(self, request):
-        for endpoint in itertools.islice(self.ends, self.tries - 1):
+        for endpoint in itertools.islice(self.endpoints, self.tries - 1):
             with contextlib.suppress(httpx.NetworkError, httpx.RemoteProtocolError):
-                return await self._sent(request, endpoint)
-        return await self._sent(request, next(self.ends))
+                return await self._send_to(request, endpoint)
+        return await self._send_to(request, next(self.endpoints))
 
-    async def _sent(self, request, end):
-        request.url = request.url.copy_with(host=end.host, port=end.port)
+    async def _send_to(self, request, endpoint):
+        request.url = request.url.copy_with(host=endpoint.host, port=endpoint.port)
         return await self.transport.handle_async_request(request)
 
     async def aclose(self):
@@ -62,7 +62,7 @@ class Hosts(httpx.AsyncBaseTransport):
 
 
 def client_of(*urls):
-    return httpx.AsyncClient(base_url=urls[0], transport=Hosts(urls), timeout=60)
+    return httpx.AsyncClient(base_url=urls[0], transport=RoundRobinTransport(urls), timeout=60)
 
 
 class Pair:
@@ -81,27 +81,27 @@ class Pair:
     async def write(self):
         (messages, unread), me = self.states[-1], random.randrange(2)
         sender, other = self.users[me], self.users[1 - me]
-        path = f"{sender.with_(other)}/messages"
+        path = f"{sender.conversation_path(other)}/messages"
         body = f"{next(NUMBERS)}" + " and more" * random.choice((0, 0, 200))
         own_indexes = [index for index, (author, _text) in enumerate(messages[:10]) if author == sender.id]
         kind = random.choice(("send", "send", "send", "read", "edit", "delete")) if own_indexes else "send"
         if kind == "send":
-            self.states.append(([(sender.id, body), *messages], _with(unread, 1 - me, unread[1 - me] + 1)))
-            self.ids.insert(0, (await sender.ask("POST", path, json={"body": body}))["message_id"])
+            self.states.append(([(sender.id, body), *messages], _replace_item(unread, 1 - me, unread[1 - me] + 1)))
+            self.ids.insert(0, (await sender.request("POST", path, json={"body": body}))["message_id"])
         elif kind == "read":
-            self.states.append((messages, _with(unread, me, 0)))
-            await sender.ask("POST", f"{sender.with_(other)}/read")
+            self.states.append((messages, _replace_item(unread, me, 0)))
+            await sender.request("POST", f"{sender.conversation_path(other)}/read")
         else:
             index = random.choice(own_indexes)
             before, after = messages[:index], messages[index + 1 :]
             if kind == "edit":
                 self.states.append(([*before, (sender.id, body), *after], unread))
-                await sender.ask("PATCH", f"{path}/{self.ids[index]}", json={"body": body})
+                await sender.request("PATCH", f"{path}/{self.ids[index]}", json={"body": body})
             else:
                 newer = sum(author == sender.id for author, _text in before)
                 left = unread[1 - me] - (newer < unread[1 - me])
-                self.states.append(([*before, *after], _with(unread, 1 - me, left)))
-                await sender.ask("DELETE", f"{path}/{self.ids.pop(index)}")
+                self.states.append(([*before, *after], _replace_item(unread, 1 - me, left)))
+                await sender.request("DELETE", f"{path}/{self.ids.pop(index)}")
         self.done = len(self.states) - 1
         self.writes.append(time.monotonic())
 
@@ -110,11 +110,11 @@ class Pair:
         user, other = self.users[me], self.users[1 - me]
         first = self.done
         if random.random() < 0.5:
-            found = await user.ask("GET", f"{user.with_(other)}/messages")
+            found = await user.request("GET", f"{user.conversation_path(other)}/messages")
             actual = [(each["sender_id"], each["body"]) for each in found]
             possible = [messages[:20] for messages, _unread in self.states[first:]]
         else:
-            actual = (await user.ask("GET", "/unread-count"))["unread"]
+            actual = (await user.request("GET", "/unread-count"))["unread"]
             possible = [unread[me] for _messages, unread in self.states[first:]]
         assert actual in possible, f"{user.name} sees {str(actual)[:300]}, which is none of {str(possible)[:600]}"
         self.reads.append(time.monotonic())
@@ -122,12 +122,14 @@ class Pair:
     async def lost(self):
         """Read the whole conversation, and return the messages of the last state that are missing from it."""
         [user, other], found = self.users, []
-        while page := await user.ask("GET", f"{user.with_(other)}/messages?limit=100&offset={len(found)}"):
+        while page := await user.request(
+            "GET", f"{user.conversation_path(other)}/messages?limit=100&offset={len(found)}"
+        ):
             found += [(each["sender_id"], each["body"]) for each in page]
         return [message for message in self.states[-1][0] if message not in found]
 
 
-def _with(pair, index, value):
+def _replace_item(pair, index, value):
     return (value, pair[1]) if index == 0 else (pair[0], value)
 
 

@@ -20,10 +20,10 @@ from psycopg import sql
 
 ROOT = Path(__file__).resolve().parents[3]
 CHAT = Path(__file__).resolve().parents[1]
-PATIENCE = 60
+TIMEOUT_SECONDS = 60
 
 
-def wait(condition, description, seconds=PATIENCE):
+def wait(condition, description, seconds=TIMEOUT_SECONDS):
     """Poll `condition` and return its first true result. Connection and server errors count as false."""
     deadline, last = time.monotonic() + seconds, None
     while time.monotonic() < deadline:
@@ -52,33 +52,33 @@ def free_port(addresses=("127.0.0.1",)):
             continue
 
 
-class Program:
+class Process:
     """A process that can be started, stopped and restarted."""
 
-    def __init__(self, command, folder, **options):
-        self.command, self.folder, self.options, self.process = command, folder, options, None
+    def __init__(self, command, directory, **options):
+        self.command, self.directory, self.options, self.process = command, directory, options, None
 
     def start(self):
-        with (self.folder / "log").open("ab") as log:
-            self.process = subprocess.Popen(self.command, cwd=self.folder, stdout=log, stderr=log, **self.options)
+        with (self.directory / "log").open("ab") as log:
+            self.process = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log, **self.options)
         return self
 
     def stop(self, by=signal.SIGTERM):
         if self.process and self.process.poll() is None:
             self.process.send_signal(by)
-            self.process.wait(PATIENCE)
+            self.process.wait(TIMEOUT_SECONDS)
 
     def log(self):
-        return (self.folder / "log").read_text(errors="replace")
+        return (self.directory / "log").read_text(errors="replace")
 
 
-class Redis(Program):
+class Redis(Process):
     """A Redis server, or a Sentinel if `monitors` is the (address, port) of a primary."""
 
-    def __init__(self, folder, address, port, password, primary=None, monitors=None, more=(), **client):
-        folder.mkdir()
+    def __init__(self, directory, address, port, password, primary=None, monitors=None, more=(), **client):
+        directory.mkdir()
         quoted = json.dumps(password)
-        lines = [f"bind {address}", f"port {port}", f"requirepass {quoted}", f"dir {folder}", "protected-mode no"]
+        lines = [f"bind {address}", f"port {port}", f"requirepass {quoted}", f"dir {directory}", "protected-mode no"]
         if monitors:
             lines += [f"sentinel monitor cache {monitors[0]} {monitors[1]} 2", f"sentinel auth-pass cache {quoted}"]
             lines += ["sentinel down-after-milliseconds cache 1000", "sentinel failover-timeout cache 1000"]
@@ -86,9 +86,9 @@ class Redis(Program):
         else:
             lines += [f"masterauth {quoted}", 'save ""', f"replica-announce-ip {address}", "repl-diskless-sync-delay 0"]
             lines += [f"replicaof {primary} {port}"] if primary else []
-        (folder / "redis.conf").write_text("\n".join([*lines, *more]) + "\n", encoding="utf-8")
-        command = [shutil.which("redis-server"), folder / "redis.conf", *(["--sentinel"] if monitors else [])]
-        super().__init__(command, folder)
+        (directory / "redis.conf").write_text("\n".join([*lines, *more]) + "\n", encoding="utf-8")
+        command = [shutil.which("redis-server"), directory / "redis.conf", *(["--sentinel"] if monitors else [])]
+        super().__init__(command, directory)
         self.client = redis.Redis(address, port, password=password, **client)
         self.address, self.port = address, port
 
@@ -102,18 +102,18 @@ class Redis(Program):
         wait(self.client.save, f"a snapshot of {self.address}")
 
 
-class Postgres(Program):
+class Postgres(Process):
     """A PostgreSQL server with the chat tables, owned by the application's role."""
 
-    def __init__(self, folder, port, password):
+    def __init__(self, directory, port, password):
         # PostgreSQL refuses to run as root
         run_as = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
-        folder.mkdir()
+        directory.mkdir()
         if run_as:
-            shutil.chown(folder, "postgres", "postgres")
+            shutil.chown(directory, "postgres", "postgres")
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name), default=None)
         programs = programs or Path(shutil.which("initdb")).parent
-        quiet = {"cwd": folder, "check": True, "stdout": subprocess.DEVNULL, **run_as}
+        quiet = {"cwd": directory, "check": True, "stdout": subprocess.DEVNULL, **run_as}
         subprocess.run(
             [programs / "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "-N"], **quiet
         )
@@ -127,9 +127,9 @@ class Postgres(Program):
             "fsync": "off",
         }
         arguments = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
-        super().__init__([programs / "postgres", "-D", "data", *arguments], folder, **run_as)
+        super().__init__([programs / "postgres", "-D", "data", *arguments], directory, **run_as)
         self.port, self.password = port, password
-        (folder / "data/pg_hba.conf").write_text(
+        (directory / "data/pg_hba.conf").write_text(
             "hostssl chat chat_app all scram-sha-256\nhost all postgres all trust\n"
         )
         self.start()
@@ -149,12 +149,12 @@ class Postgres(Program):
         return self
 
 
-class Application(Program):
+class Application(Process):
     """The application, started as described in docs/application.md, with `env` as its `.env` file."""
 
-    def __init__(self, folder, env):
-        folder.mkdir()
-        (folder / ".env").write_text(env, encoding="utf-8")
+    def __init__(self, directory, env):
+        directory.mkdir()
+        (directory / ".env").write_text(env, encoding="utf-8")
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         program = Path(sys.executable).with_name("uvicorn")
@@ -171,7 +171,7 @@ class Application(Program):
             "--timeout-graceful-shutdown",
             "1",
         ]
-        super().__init__(command, folder, env={"PATH": os.environ["PATH"]})
+        super().__init__(command, directory, env={"PATH": os.environ["PATH"]})
 
     def start(self):
         super().start()

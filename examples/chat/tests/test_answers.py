@@ -9,42 +9,42 @@ from people import Person, client_of, load, until
 from servers import Application, free_port, wait
 
 
-def more_reads(pairs, number):
+def expect_more_reads(pairs, number):
     """Return a predicate that is true once each pair has completed `number` more reads."""
     wanted = [len(pair.reads) + number for pair in pairs]
     return lambda: all(len(pair.reads) >= least for pair, least in zip(pairs, wanted))
 
 
-def meanwhile(urls, *steps):
+def run_under_load(urls, *steps):
     """Run the steps in order under load, checking every response against the model."""
 
     async def main():
         async with client_of(*urls) as client, load(client) as pairs:
-            await until(more_reads(pairs, 6))
+            await until(expect_more_reads(pairs, 6))
             for step in steps:
                 await step(client)
-                await until(more_reads(pairs, 6))
+                await until(expect_more_reads(pairs, 6))
 
     asyncio.run(main())
 
 
-async def health(client):
+async def get_health(client):
     answer = await client.get("/health")
     assert answer.status_code == 200, answer.text
     return answer.json()["status"]
 
 
-def becomes(state):
+def wait_for_health(state):
     async def step(client):
         async def reached():
-            return await health(client) == state
+            return await get_health(client) == state
 
         await until(reached)
 
     return step
 
 
-def done(action):
+def in_thread(action):
     """Return a step that runs a blocking action in a thread, so that the load continues."""
 
     async def step(_client):
@@ -54,12 +54,12 @@ def done(action):
 
 
 def test_responses_stay_correct_after_flushall(url, caches):
-    meanwhile([url], done(lambda: caches.primary().client.flushall()), becomes("ok"))
+    run_under_load([url], in_thread(lambda: caches.primary().client.flushall()), wait_for_health("ok"))
 
 
-def test_responses_stay_correct_after_primary_is_killed(url, caches, folder, env):
+def test_responses_stay_correct_after_primary_is_killed(url, caches, directory, env):
     """After the Sentinel failover, each process replays the invalidations that the new primary missed."""
-    killed, second = caches.primary(), Application(folder / "second", env).start()
+    killed, second = caches.primary(), Application(directory / "second", env).start()
 
     async def another_is_primary(client):
         async def reached():
@@ -69,7 +69,9 @@ def test_responses_stay_correct_after_primary_is_killed(url, caches, folder, env
         await until(reached)
 
     try:
-        meanwhile([url, second.url], done(lambda: killed.stop(signal.SIGKILL)), another_is_primary, another_is_primary)
+        run_under_load(
+            [url, second.url], in_thread(lambda: killed.stop(signal.SIGKILL)), another_is_primary, another_is_primary
+        )
     finally:
         killed.start()
         second.stop()
@@ -91,14 +93,16 @@ def test_responses_stay_correct_after_redis_restarts_from_old_snapshots(url, cac
         for server in servers:
             server.start()
 
-    meanwhile([url], done(save), done(stop), becomes("degraded"), done(start), becomes("ok"))
+    run_under_load(
+        [url], in_thread(save), in_thread(stop), wait_for_health("degraded"), in_thread(start), wait_for_health("ok")
+    )
     assert any(server.client.dbsize() for server in servers)
 
 
 @contextlib.contextmanager
-def two(folder, *envs):
+def run_applications(directory, *envs):
     """Run one application process for each `.env` content, and stop them on exit."""
-    programs = [Application(folder / f"{time.monotonic_ns()}", env).start() for env in envs]
+    programs = [Application(directory / f"{time.monotonic_ns()}", env).start() for env in envs]
     try:
         yield programs
     finally:
@@ -107,77 +111,77 @@ def two(folder, *envs):
             program.stop()
 
 
-async def met(reads, writes):
+async def register_reader_and_writer(reads, writes):
     """Return (a user whose unread count of 0 is cached, a user who can write to them)."""
-    await becomes("ok")(reads)
+    await wait_for_health("ok")(reads)
     reader, writer = await Person.register(reads), await Person.register(writes)
-    assert await reader.ask("GET", "/unread-count") == {"unread": 0}
+    assert await reader.request("GET", "/unread-count") == {"unread": 0}
     return reader, writer
 
 
-def test_replays_invalidations_of_a_suspended_process(folder, env, caches, database):
+def test_replays_invalidations_of_a_suspended_process(directory, env, caches, database):
     """Redis restarts with data from before a write, while the process that made the write is suspended."""
-    wait(caches.whole, "a primary with its replicas")
+    wait(caches.is_healthy, "a primary with its replicas")
     servers = caches.servers.values()
 
     async def main(one, other):
         async with client_of(one.url) as reads, client_of(other.url) as writes:
-            reader, writer = await met(reads, writes)
+            reader, writer = await register_reader_and_writer(reads, writes)
             for server in servers:
                 await until(lambda at=server.client: at.exists(f"unread_count:{reader.id}"))
                 server.save()
-            await writer.ask("POST", f"{writer.with_(reader)}/messages", json={"body": "hello"})
+            await writer.request("POST", f"{writer.conversation_path(reader)}/messages", json={"body": "hello"})
             other.process.send_signal(signal.SIGSTOP)
             for server in servers:
                 server.stop(signal.SIGKILL)
             try:
-                await becomes("degraded")(reads)
+                await wait_for_health("degraded")(reads)
             finally:
                 for server in servers:
                     server.start()
-            await becomes("ok")(reads)
-            assert await reader.ask("GET", "/unread-count") == {"unread": 1}
+            await wait_for_health("ok")(reads)
+            assert await reader.request("GET", "/unread-count") == {"unread": 1}
 
-    with two(folder, env, env) as programs:
+    with run_applications(directory, env, env) as programs:
         asyncio.run(main(*programs))
 
 
-def test_invalidates_for_a_process_that_cannot_reach_the_cache(folder, env, caches, database, ports):
+def test_invalidates_for_a_process_that_cannot_reach_the_cache(directory, env, caches, database, ports):
 
     async def main(one, other):
         async with client_of(one.url) as reads, client_of(other.url) as writes:
-            reader, writer = await met(reads, writes)
-            await writer.ask("POST", f"{writer.with_(reader)}/messages", json={"body": "hello"})
+            reader, writer = await register_reader_and_writer(reads, writes)
+            await writer.request("POST", f"{writer.conversation_path(reader)}/messages", json={"body": "hello"})
 
-            async def is_told():
-                return await reader.ask("GET", "/unread-count") == {"unread": 1}
+            async def sees_new_message():
+                return await reader.request("GET", "/unread-count") == {"unread": 1}
 
-            await until(is_told)
+            await until(sees_new_message)
 
-    with two(folder, env, env.replace(f":{ports['sentinel']}", f":{free_port()}")) as programs:
+    with run_applications(directory, env, env.replace(f":{ports['sentinel']}", f":{free_port()}")) as programs:
         asyncio.run(main(*programs))
 
 
-def test_all_endpoints_work_without_the_cache(folder, env, database, ports):
+def test_all_endpoints_work_without_the_cache(directory, env, database, ports):
     """The cache is unreachable from startup."""
-    program = Application(folder / "alone", env.replace(f":{ports['sentinel']}", f":{free_port()}")).start()
+    program = Application(directory / "alone", env.replace(f":{ports['sentinel']}", f":{free_port()}")).start()
 
     async def main():
         async with client_of(program.url) as client:
-            assert await health(client) == "degraded"
+            assert await get_health(client) == "degraded"
             one, other = await Person.register(client), await Person.register(client)
-            path = f"{one.with_(other)}/messages"
-            sent = await one.ask("POST", path, json={"body": "hello"})
-            await one.ask("PATCH", f"{path}/{sent['message_id']}", json={"body": "hello!"})
-            await one.ask("PUT", "/presence", json={"online": True})
-            assert [each["body"] for each in await other.ask("GET", path)] == ["hello!"]
-            [partner] = await other.ask("GET", "/conversations")
+            path = f"{one.conversation_path(other)}/messages"
+            sent = await one.request("POST", path, json={"body": "hello"})
+            await one.request("PATCH", f"{path}/{sent['message_id']}", json={"body": "hello!"})
+            await one.request("PUT", "/presence", json={"online": True})
+            assert [each["body"] for each in await other.request("GET", path)] == ["hello!"]
+            [partner] = await other.request("GET", "/conversations")
             assert partner == {"user_id": one.id, "username": one.name, "unread": 1, "online": None}
-            assert await other.ask("GET", "/unread-count") == {"unread": 1}
-            assert (await other.ask("GET", "/users", params={"username": one.name}))["user_id"] == one.id
-            assert (await other.ask("GET", f"/users/{one.id}"))["username"] == one.name
-            await other.ask("POST", f"{other.with_(one)}/read")
-            await one.ask("DELETE", f"{path}/{sent['message_id']}")
+            assert await other.request("GET", "/unread-count") == {"unread": 1}
+            assert (await other.request("GET", "/users", params={"username": one.name}))["user_id"] == one.id
+            assert (await other.request("GET", f"/users/{one.id}"))["username"] == one.name
+            await other.request("POST", f"{other.conversation_path(one)}/read")
+            await one.request("DELETE", f"{path}/{sent['message_id']}")
             stats = (await client.get("/cache/stats")).json()
             assert stats["away"]
             assert (await client.get("/")).status_code == 200
@@ -198,14 +202,16 @@ def test_returns_503_during_database_outage_and_recovers(url, database):
     async def main():
         async with client_of(url) as client:
             one, other = await Person.register(client), await Person.register(client)
-            await one.ask("POST", f"{one.with_(other)}/messages", json={"body": "hello"})
+            await one.request("POST", f"{one.conversation_path(other)}/messages", json={"body": "hello"})
             # Grow the pool, so that it has many broken connections after the restart.
-            await asyncio.gather(*[one.ask("GET", f"{one.with_(other)}/messages?limit=3") for _each in range(100)])
+            await asyncio.gather(
+                *[one.request("GET", f"{one.conversation_path(other)}/messages?limit=3") for _each in range(100)]
+            )
             database.stop(signal.SIGQUIT)
             database.start()
             # The pool must reconnect without a request: its minimum of four connections, and one for LISTEN.
             await until(lambda: count_connections(database) >= 5)
-            answer = await client.get(f"{one.with_(other)}/messages?limit=3", headers=one.headers)
+            answer = await client.get(f"{one.conversation_path(other)}/messages?limit=3", headers=one.headers)
             assert answer.status_code == 200
             database.stop(signal.SIGQUIT)
             requests = client.get("/health"), client.get("/unread-count", headers=one.headers)
@@ -213,7 +219,7 @@ def test_returns_503_during_database_outage_and_recovers(url, database):
             assert [answer.status_code for answer in answers] == [503, 503]
             assert answers[1].json() == {"detail": "The database is unavailable. Try again."}
             database.start()
-            assert await other.ask("GET", "/unread-count") == {"unread": 1}
+            assert await other.request("GET", "/unread-count") == {"unread": 1}
 
     asyncio.run(main())
 
@@ -223,13 +229,13 @@ def test_reads_values_written_by_cache_warming(url, caches, database):
 
     async def main():
         async with client_of(url) as client:
-            somebody = await Person.register(client)
+            user = await Person.register(client)
             with database.connect() as connection:
                 query = "SELECT row_to_json(u)::text FROM users u WHERE user_id = %s"
-                [value] = connection.execute(query, [somebody.id]).fetchone()
-            caches.primary().client.set(f"user_profile:{somebody.id}", value, nx=True)
-            answer = await client.get(f"/users/{somebody.id}", headers=somebody.headers)
-            assert answer.json() == {"user_id": somebody.id, "username": somebody.name}
+                [value] = connection.execute(query, [user.id]).fetchone()
+            caches.primary().client.set(f"user_profile:{user.id}", value, nx=True)
+            answer = await client.get(f"/users/{user.id}", headers=user.headers)
+            assert answer.json() == {"user_id": user.id, "username": user.name}
             assert answer.headers["server-timing"].startswith('cache;desc="user_profile"')
 
     asyncio.run(main())

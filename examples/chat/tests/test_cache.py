@@ -12,11 +12,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalida
 from people import until
 from servers import wait
 
-from app.cache import Cache, packed, unpacked
+from app.cache import Cache, decode, encode
 from app.chat import PAGES
 from app.policy import Policy
 from app.presence import Presence
-from app.server import Server
+from app.server import CacheServer
 from app.settings import Settings
 
 # Use large IDs, so that invalidations by the application process of other tests do not affect these keys.
@@ -24,19 +24,21 @@ ONE, OTHER, THIRD = 10**9 + 7, 10**9 + 42, 10**9 + 77
 
 
 @pytest.fixture
-def run(env, folder, caches, monkeypatch):
+def run(env, directory, caches, monkeypatch):
     """Return a function that runs a test with `number` Cache objects, each simulating a separate process."""
-    monkeypatch.chdir(folder / "srv")
-    (folder / "srv/.env").write_text(env, encoding="utf-8")
-    wait(caches.whole, "a primary with its replicas")
+    monkeypatch.chdir(directory / "srv")
+    (directory / "srv/.env").write_text(env, encoding="utf-8")
+    wait(caches.is_healthy, "a primary with its replicas")
     caches.primary().client.flushall()
 
     def run(test, number=1):
         async def main():
-            process_caches = [Cache(Server(settings, Policy(settings.cache_policy, PAGES))) for _each in range(number)]
+            process_caches = [
+                Cache(CacheServer(settings, Policy(settings.cache_policy, PAGES))) for _each in range(number)
+            ]
             for cache in process_caches:
-                await cache.server.look()
-                assert not cache.server.away
+                await cache.server.probe()
+                assert not cache.server.unavailable_reason
             await test(*process_caches)
             for cache in process_caches:
                 await cache.server.client.aclose()
@@ -62,7 +64,7 @@ class Table:
         return value
 
 
-async def overtaken(one, other, drop):
+async def check_invalidation_during_load(one, other, drop):
     """Change a value while a reader is loading the old one, and assert that the old value is not cached."""
     table = Table()
     table.gate.clear()
@@ -81,14 +83,14 @@ def test_invalidation_during_load_leaves_no_stale_value(run):
         async with cache.change("messages_read", user_id=ONE):
             pass
 
-    run(lambda one, other: overtaken(one, other, by_the_application), 2)
+    run(lambda one, other: check_invalidation_during_load(one, other, by_the_application), 2)
 
 
 def test_playbook_invalidation_during_load_leaves_no_stale_value(run, caches, policy):
     async def by_the_operator(_cache):
         assert invalidate_by_playbook(caches, policy, event="messages_read", user_id=ONE) == 1
 
-    run(lambda one, other: overtaken(one, other, by_the_operator), 2)
+    run(lambda one, other: check_invalidation_during_load(one, other, by_the_operator), 2)
 
 
 def test_does_not_read_from_server_with_paused_writes(run, caches):
@@ -134,8 +136,8 @@ def test_invalidates_while_own_circuit_is_open(run):
         assert await one.get("unread_count", table.load, user_id=ONE) == "old"
         for info in other.server.info.values():
             info["run_id"] = "previous-primary"
-        await other.server.look()
-        assert other.server.away
+        await other.server.probe()
+        assert other.server.unavailable_reason
         async with other.change("messages_read", user_id=ONE):
             table.value = "new"
         assert await one.get("unread_count", table.load, user_id=ONE) == "new"
@@ -143,10 +145,10 @@ def test_invalidates_while_own_circuit_is_open(run):
     run(test, 2)
 
 
-async def look_all(process_caches):
+async def probe_all(process_caches):
     for cache in process_caches:
-        await cache.server.look()
-    return not any(cache.server.away for cache in process_caches)
+        await cache.server.probe()
+    return not any(cache.server.unavailable_reason for cache in process_caches)
 
 
 def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
@@ -156,14 +158,16 @@ def test_concurrent_misses_cause_one_load(run, caches, monkeypatch):
         monkeypatch.setattr(timeout, 60)
 
     async def test(*process_caches):
-        async def ask(user, table):
-            return await asyncio.gather(*[cache.get("unread_count", table.load, user_id=user) for cache in process_caches * 8])
+        async def read_concurrently(user, table):
+            return await asyncio.gather(
+                *[cache.get("unread_count", table.load, user_id=user) for cache in process_caches * 8]
+            )
 
-        await ask(OTHER, Table())  # open the connections first; this can time out on a slow machine
-        await until(lambda: look_all(process_caches))
+        await read_concurrently(OTHER, Table())  # open the connections first; this can time out on a slow machine
+        await until(lambda: probe_all(process_caches))
         table = Table()
         for loads in (1, 2):
-            assert await ask(ONE, table) == ["old"] * 24 and table.loads == loads
+            assert await read_concurrently(ONE, table) == ["old"] * 24 and table.loads == loads
             caches.primary().client.flushall()
 
     run(test, 3)
@@ -191,7 +195,7 @@ def test_caches_missing_rows_with_shorter_ttl(run, caches):
                 assert await cache.get("user_profile", table.load, user_id=ONE) == table.value
             ttl = caches.primary().client.pttl(f"user_profile:{ONE}") / 1000
             assert least - (time.monotonic() - started) <= ttl <= most
-            await cache.server.drop("user_updated", {"user_id": ONE})
+            await cache.server.invalidate("user_updated", {"user_id": ONE})
         assert table.loads == 2
 
     run(test)
@@ -209,15 +213,15 @@ def test_reloads_corrupt_values(run, caches):
 def test_wrong_key_type_does_not_open_the_circuit(run, caches):
     async def test(cache):
         caches.primary().client.set("online_users", "not a set")
-        assert await Presence(cache.server).online() is None and not cache.server.away
+        assert await Presence(cache.server).online() is None and not cache.server.unavailable_reason
 
     run(test)
 
 
 def test_encodes_json_and_compresses_large_values():
     large = {"body": "ö" * 5000}
-    assert packed({"a": 1}) == b'{"a":1}' and len(packed(large)) < 200
-    assert [unpacked(packed(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
+    assert encode({"a": 1}) == b'{"a":1}' and len(encode(large)) < 200
+    assert [decode(encode(value)) for value in (None, 0, "x", large)] == [None, 0, "x", large]
 
 
 # -- The application and cache_invalidate.yml delete the same keys.
@@ -233,8 +237,8 @@ EVENTS = {
 
 
 @pytest.fixture
-def policy(env, folder):
-    return json.loads((folder / "srv/cache-policy.json").read_text(encoding="utf-8"))
+def policy(env, directory):
+    return json.loads((directory / "srv/cache-policy.json").read_text(encoding="utf-8"))
 
 
 def invalidate_by_playbook(caches, policy, **variables):
@@ -245,7 +249,7 @@ def invalidate_by_playbook(caches, policy, **variables):
 
 
 @pytest.mark.parametrize("event", EVENTS)
-def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, folder):
+def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy, directory):
     """The test data has every key that the application can write for three users, and some unrelated keys."""
     client, families = caches.primary().client, policy["families"]
     assert {*EVENTS} == {*policy["events"]}
@@ -256,8 +260,8 @@ def test_event_deletes_the_same_keys_as_the_playbook(event, run, caches, policy,
         "message_id": (ONE, OTHER),
     }
     samples |= {"username": ("a*b", "aab", "ada"), "email": ("a?b@example.org", "aab@example.org", "[a]@example.org")}
-    app_policy = Policy(folder / "srv/cache-policy.json", PAGES)
-    keys = {f"user_profile:{ONE}:other", f"somebody:{ONE}", f"conversation:{ONE}"}
+    app_policy = Policy(directory / "srv/cache-policy.json", PAGES)
+    keys = {f"user_profile:{ONE}:other", f"unrelated:{ONE}", f"conversation:{ONE}"}
     for family in families:
         names = [name for name in samples if f"{{{name}}}" in families[family]["key"]]
         for values in itertools.product(*[samples[name] for name in names]):

@@ -12,40 +12,44 @@ from app.cache import Cache
 from app.chat import PAGES
 from app.policy import Policy
 from app.presence import Presence
-from app.server import Server
+from app.server import CacheServer
 from app.settings import Settings
 
 PASSWORD = "sixteen letters."
 SLOTS = 16384
 
 
-def alone_by_tls(folder):
+def start_tls_server(directory):
     make = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
-    subprocess.run(f"{make} -keyout {folder}/key -out {folder}/ca".split(), check=True, stderr=subprocess.DEVNULL)
+    subprocess.run(f"{make} -keyout {directory}/key -out {directory}/ca".split(), check=True, stderr=subprocess.DEVNULL)
     port = free_port()
-    directives = ["port 0", f"tls-port {port}", f"tls-cert-file {folder}/ca", f"tls-key-file {folder}/key"]
+    directives = ["port 0", f"tls-port {port}", f"tls-cert-file {directory}/ca", f"tls-key-file {directory}/key"]
     # The commands that `redis_users` grants to an application.
-    directives += [f"tls-ca-cert-file {folder}/ca", "tls-auth-clients yes"]
-    directives += [f'user chat on ~* &* -@all +@read +@write +@connection +eval +info "#{digest()}"']
-    certificates = {"ssl_ca_certs": f"{folder}/ca", "ssl_certfile": f"{folder}/ca", "ssl_keyfile": f"{folder}/key"}
-    server = Redis(folder / "server", "127.0.0.1", port, PASSWORD, more=directives, ssl=True, **certificates)
+    directives += [f"tls-ca-cert-file {directory}/ca", "tls-auth-clients yes"]
+    directives += [f'user chat on ~* &* -@all +@read +@write +@connection +eval +info "#{hash_password()}"']
+    certificates = {
+        "ssl_ca_certs": f"{directory}/ca",
+        "ssl_certfile": f"{directory}/ca",
+        "ssl_keyfile": f"{directory}/key",
+    }
+    server = Redis(directory / "server", "127.0.0.1", port, PASSWORD, more=directives, ssl=True, **certificates)
     env = {"REDIS_URL": f"rediss://127.0.0.1:{port}/0", "REDIS_USERNAME": "chat"}
-    tls = {"REDIS_TLS_CA": f"{folder}/ca", "REDIS_TLS_CERT": f"{folder}/ca", "REDIS_TLS_KEY": f"{folder}/key"}
+    tls = {"REDIS_TLS_CA": f"{directory}/ca", "REDIS_TLS_CERT": f"{directory}/ca", "REDIS_TLS_KEY": f"{directory}/key"}
     return [server.start()], env | tls
 
 
-def digest():
+def hash_password():
     import hashlib
 
     return hashlib.sha256(PASSWORD.encode()).hexdigest()
 
 
-def cluster(folder):
+def start_cluster(directory):
     servers = []
     for number in (0, 1):
         port = free_port()
         more = ["cluster-enabled yes", f"cluster-port {free_port()}"]
-        servers.append(Redis(folder / str(number), "127.0.0.1", port, PASSWORD, more=more).start())
+        servers.append(Redis(directory / str(number), "127.0.0.1", port, PASSWORD, more=more).start())
         slots = range(SLOTS * number // 2, SLOTS * (number + 1) // 2)
         servers[-1].client.execute_command("CLUSTER ADDSLOTS", *slots)
     one, other = servers
@@ -56,11 +60,11 @@ def cluster(folder):
     return servers, {"REDIS_CLUSTER_NODES": f"127.0.0.1:{one.port}"}
 
 
-@pytest.mark.parametrize("start_servers", [alone_by_tls, cluster])
-def test_caches_and_invalidates(start_servers, env, folder, tmp_path, monkeypatch):
+@pytest.mark.parametrize("start_servers", [start_tls_server, start_cluster])
+def test_caches_and_invalidates(start_servers, env, directory, tmp_path, monkeypatch):
     servers, redis_env = start_servers(tmp_path)
     values = {"DATABASE_URL": "x", "SESSION_KEY": PASSWORD, "REDIS_PASSWORD": PASSWORD, **redis_env}
-    values["CACHE_POLICY"] = f"{folder}/srv/cache-policy.json"
+    values["CACHE_POLICY"] = f"{directory}/srv/cache-policy.json"
     (tmp_path / ".env").write_text("".join(f"{key}={json.dumps(value)}\n" for key, value in values.items()))
     monkeypatch.chdir(tmp_path)
 
@@ -69,9 +73,9 @@ def test_caches_and_invalidates(start_servers, env, folder, tmp_path, monkeypatc
             return [row["user_id"] for row in rows]
 
         settings = Settings()
-        server = Server(settings, Policy(settings.cache_policy, PAGES))
+        server = CacheServer(settings, Policy(settings.cache_policy, PAGES))
         cache, presence, users = Cache(server), Presence(server), [{"user_id": number} for number in range(1, 30)]
-        await server.look()
+        await server.probe()
         for _each in range(2):
             assert await cache.get_many("user_profile", users, load) == [*range(1, 30)]
         await presence.set(7, True)
@@ -82,7 +86,7 @@ def test_caches_and_invalidates(start_servers, env, folder, tmp_path, monkeypatc
         assert (cache.hits["user_profile"], cache.misses["user_profile"]) == (29, 29)
         await cache.get_many("user_profile", users, load)
         assert cache.misses["user_profile"] == 30 and await presence.online() == []
-        assert not server.away and len(cache.stats()["primary"]) == len(servers)
+        assert not server.unavailable_reason and len(cache.stats()["primary"]) == len(servers)
         await server.client.aclose()
 
     asyncio.run(main())

@@ -8,14 +8,16 @@ from people import Person, client_of
 
 
 @pytest.fixture(scope="module")
-def world(url):
+def users(url):
     """Create three users and two messages. Return (IDs for path templates, the first user's headers)."""
 
     async def main():
         async with client_of(url) as client:
             me, one, other = [await Person.register(client) for _each in range(3)]
-            theirs = await one.ask("POST", f"{one.with_(other)}/messages", json={"body": "a secret of two"})
-            mine = await me.ask("POST", f"{me.with_(one)}/messages", json={"body": "mine"})
+            theirs = await one.request(
+                "POST", f"{one.conversation_path(other)}/messages", json={"body": "a secret of two"}
+            )
+            mine = await me.request("POST", f"{me.conversation_path(one)}/messages", json={"body": "mine"})
             names = {"me": me.id, "one": one.id, "other": other.id}
             return {**names, "theirs": theirs["message_id"], "mine": mine["message_id"]}, me.headers
 
@@ -61,8 +63,8 @@ HUGE = 2**63
         ("GET", "/unread-count", {"headers": {"Authorization": "Basic x"}}, 401),
     ],
 )
-def test_rejects_invalid_request(method, path, options, status, url, world):
-    names, headers = world
+def test_rejects_invalid_request(method, path, options, status, url, users):
+    names, headers = users
     headers = {**headers, **options.pop("headers", {})}
     answer = httpx.request(method, url + path.format(**names), headers=headers, verify=False, **options)
     assert answer.status_code == status, answer.text
@@ -74,22 +76,22 @@ def test_concurrent_registrations_create_one_user(url):
         async with client_of(url) as client:
             person = {"username": "one-of-many", "email": "many@example.org"}
             # A cached "not found" must be invalidated by the registration.
-            somebody = await Person.register(client)
-            paths = [("/users", {"username": "one-of-many"}), (f"/users/{somebody.id + 1}", {})]
+            user = await Person.register(client)
+            paths = [("/users", {"username": "one-of-many"}), (f"/users/{user.id + 1}", {})]
             for path, params in paths:
-                assert (await client.get(path, params=params, headers=somebody.headers)).status_code == 404
+                assert (await client.get(path, params=params, headers=user.headers)).status_code == 404
             answers = await asyncio.gather(*[client.post("/users", json=person) for _each in range(8)])
             assert sorted(answer.status_code for answer in answers) == [201] + [409] * 7
-            assert await somebody.ask("GET", "/users", params=paths[0][1])
+            assert await user.request("GET", "/users", params=paths[0][1])
 
     asyncio.run(main())
 
 
-def test_responses_and_log_contain_no_secrets(url, env, folder):
+def test_responses_and_log_contain_no_secrets(url, env, directory):
 
     async def main():
         async with client_of(url) as client:
             return "".join([(await client.get(path)).text for path in ("/health", "/cache/stats", "/openapi.json")])
 
-    found = asyncio.run(main()) + (folder / "application/log").read_text()
+    found = asyncio.run(main()) + (directory / "application/log").read_text()
     assert "ok" in found and not [word for word in ("$ecret", "ecret%3A", "sixteen letters") if word in found]

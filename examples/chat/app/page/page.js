@@ -1,7 +1,7 @@
 // Two chat users and live cache statistics on one page. Plain JavaScript, with no build step.
 
 const $ = (selector, root = document) => root.querySelector(selector);
-const made = (tag, props = {}, ...children) => {
+const element = (tag, props = {}, ...children) => {
   const node = Object.assign(document.createElement(tag), props);
   node.append(...children);
   return node;
@@ -11,50 +11,50 @@ const made = (tag, props = {}, ...children) => {
 
 const times = { cache: [], database: [] };
 
-async function ask(method, path, token, body) {
-  const answer = await fetch(path, {
+async function request(method, path, token, body) {
+  const response = await fetch(path, {
     method,
     headers: { ...(token && { Authorization: `Bearer ${token}` }), ...(body && { "Content-Type": "application/json" }) },
     body: body && JSON.stringify(body),
   });
-  for (const [, source, family, ms] of (answer.headers.get("Server-Timing") ?? "").matchAll(/(\w+);desc="(\w+)";dur=([\d.]+)/g)) {
-    note(source, family, Number(ms));
+  for (const [, source, family, ms] of (response.headers.get("Server-Timing") ?? "").matchAll(/(\w+);desc="(\w+)";dur=([\d.]+)/g)) {
+    recordTiming(source, family, Number(ms));
   }
-  const found = answer.status === 204 ? null : await answer.json().catch(() => ({}));
-  if (answer.ok) return found;
+  const found = response.status === 204 ? null : await response.json().catch(() => ({}));
+  if (response.ok) return found;
   const detail = typeof found.detail === "string" ? found.detail : "Invalid input.";
-  throw Object.assign(new Error(detail), { status: answer.status });
+  throw Object.assign(new Error(detail), { status: response.status });
 }
 
-function note(source, family, ms) {
+function recordTiming(source, family, ms) {
   times[source] = [ms, ...times[source]].slice(0, 50);
-  const middle = times[source].toSorted((one, other) => one - other)[times[source].length >> 1];
-  $(`#speed-${source}`).textContent = `${middle.toFixed(1)} ms`;
-  happened(made("b", { className: `from-${source}`, textContent: source }),
-    made("span", { textContent: family.replaceAll("_", " ") }), made("i", { textContent: `${ms.toFixed(1)} ms` }));
+  const median = times[source].toSorted((one, other) => one - other)[times[source].length >> 1];
+  $(`#speed-${source}`).textContent = `${median.toFixed(1)} ms`;
+  logEntry(element("b", { className: `from-${source}`, textContent: source }),
+    element("span", { textContent: family.replaceAll("_", " ") }), element("i", { textContent: `${ms.toFixed(1)} ms` }));
 }
 
-function happened(...what) {
+function logEntry(...what) {
   const list = $("#answers");
   $(".hint", list)?.remove();
-  list.prepend(made("li", {}, ...what));
+  list.prepend(element("li", {}, ...what));
   while (list.children.length > 12) list.lastChild.remove();
 }
 
-function state(text, away) {
+function showState(text, away) {
   const node = $("#state");
   node.classList.toggle("away", away);
   if (node.textContent === text) return;
   node.textContent = text;
-  happened(made("em", { textContent: `${new Date().toLocaleTimeString()}  ${text}` }));
+  logEntry(element("em", { textContent: `${new Date().toLocaleTimeString()}  ${text}` }));
 }
 
 function report({ away, primary, families }) {
-  state(!away ? `Cache in use, primary ${primary.join(", ")}` : `Cache unavailable, reading from the database (${away})`, Boolean(away));
-  const rows = Object.entries(families).map(([name, { hits, misses, hit_rate }]) => made("li", {},
-    made("span", { textContent: name.replaceAll("_", " ") }),
-    made("span", { className: "bar", style: `--part: ${hit_rate * 100}%`, title: `${hits} of ${hits + misses} keys` }),
-    made("span", { textContent: `${Math.round(hit_rate * 100)} %` })));
+  showState(!away ? `Cache in use, primary ${primary.join(", ")}` : `Cache unavailable, reading from the database (${away})`, Boolean(away));
+  const rows = Object.entries(families).map(([name, { hits, misses, hit_rate }]) => element("li", {},
+    element("span", { textContent: name.replaceAll("_", " ") }),
+    element("span", { className: "bar", style: `--part: ${hit_rate * 100}%`, title: `${hits} of ${hits + misses} keys` }),
+    element("span", { textContent: `${Math.round(hit_rate * 100)} %` })));
   if (rows.length) $("#families").replaceChildren(...rows);
 }
 
@@ -77,7 +77,7 @@ class Person {
     form.username.value = `${["ada", "ben"][this.index]}-${100 + Math.floor(Math.random() * 900)}`;
     this.on(form, async () => {
       const username = form.username.value;
-      this.enter(await ask("POST", "/users", null, { username, email: `${username}@example.org` }));
+      this.enter(await request("POST", "/users", null, { username, email: `${username}@example.org` }));
     });
   }
 
@@ -87,19 +87,19 @@ class Person {
     this.section.replaceChildren($("#chat").content.cloneNode(true));
     $(".face", this.section).textContent = user.username[0];
     $(".name", this.section).textContent = user.username;
-    $(".again", this.section).onclick = () => this.look();
+    $(".again", this.section).onclick = () => this.refresh();
     this.form = $("form", this.section);
     this.on(this.form, () => this.send());
     // Mark messages as read when the user interacts with the panel.
-    this.section.addEventListener("focusin", () => this.read());
-    this.section.addEventListener("pointerdown", () => this.read());
-    for (const person of people) person.propose();
+    this.section.addEventListener("focusin", () => this.markRead());
+    this.section.addEventListener("pointerdown", () => this.markRead());
+    for (const person of people) person.suggestRecipient();
     this.listen();
     await this.online(true);
   }
 
   // Suggest the other user on this page as the first recipient.
-  propose() {
+  suggestRecipient() {
     const other = people.find((person) => person !== this)?.user;
     if (this.form && other && !this.partner) this.form.to.value = other.username;
   }
@@ -116,8 +116,8 @@ class Person {
     };
   }
 
-  ask(method, path, body) {
-    return ask(method, path, this.user.token, body);
+  request(method, path, body) {
+    return request(method, path, this.user.token, body);
   }
 
   path(rest) {
@@ -125,38 +125,38 @@ class Person {
   }
 
   online(online) {
-    return this.ask("PUT", "/presence", { online }).catch(() => {});
+    return this.request("PUT", "/presence", { online }).catch(() => {});
   }
 
   async send() {
-    this.partner ??= await this.ask("GET", `/users?username=${encodeURIComponent(this.form.to.value)}`);
+    this.partner ??= await this.request("GET", `/users?username=${encodeURIComponent(this.form.to.value)}`);
     const body = { body: this.form.body.value };
-    if (this.editing) await this.ask("PATCH", this.path(`messages/${this.editing}`), body);
-    else await this.ask("POST", this.path("messages"), body);
+    if (this.editing) await this.request("PATCH", this.path(`messages/${this.editing}`), body);
+    else await this.request("POST", this.path("messages"), body);
     this.editing = null;
     this.form.body.value = "";
   }
 
-  async read() {
+  async markRead() {
     if (!this.unread || !this.partner) return;
     this.unread = 0;
-    await this.ask("POST", this.path("read")).catch(() => {});
+    await this.request("POST", this.path("read")).catch(() => {});
   }
 
   // Reload the conversations, the unread count and the messages.
-  async look() {
+  async refresh() {
     try {
-      const partners = await this.ask("GET", "/conversations");
+      const partners = await this.request("GET", "/conversations");
       this.partner = partners.find((each) => each.user_id === this.partner?.user_id) ?? partners[0] ?? this.partner;
       this.unread = this.partner?.unread ?? 0;
-      const { unread } = await this.ask("GET", "/unread-count");
+      const { unread } = await this.request("GET", "/unread-count");
       const badge = $(".unread", this.section);
       badge.hidden = !unread;
       badge.textContent = `${unread} unread`;
       $(".to", this.section).hidden = Boolean(this.partner);
       this.form.to.required = !this.partner;
       $(".partners", this.section).replaceChildren(...partners.map((each) => this.tab(each)));
-      this.show(this.partner ? await this.ask("GET", this.path("messages")) : []);
+      this.show(this.partner ? await this.request("GET", this.path("messages")) : []);
     } catch (error) {
       if (error.status === 401) {
         sessionStorage.removeItem(`person-${this.index}`);
@@ -166,11 +166,11 @@ class Person {
   }
 
   tab(partner) {
-    const button = made("button", { type: "button", textContent: partner.username, className: partner.online ? "online" : "" });
+    const button = element("button", { type: "button", textContent: partner.username, className: partner.online ? "online" : "" });
     button.ariaCurrent = partner.user_id === this.partner.user_id;
     button.onclick = () => {
       this.partner = partner;
-      this.look();
+      this.refresh();
     };
     return button;
   }
@@ -181,18 +181,18 @@ class Person {
       const mine = message.sender_id === this.user.user_id;
       const time = new Date(message.sent_at).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit" });
       const own = mine ? [this.button("edit", message), this.button("delete", message)] : [];
-      const foot = made("small", {}, ...own, made("time", { textContent: time }));
-      return made("li", { className: mine ? "mine" : "" }, message.body, foot);
+      const foot = element("small", {}, ...own, element("time", { textContent: time }));
+      return element("li", { className: mine ? "mine" : "" }, message.body, foot);
     });
     const hint = this.partner ? "No messages yet." : "Send a message. It stays unread until the recipient clicks their panel.";
-    list.replaceChildren(...(rows.length ? rows : [made("li", { className: "hint", textContent: hint })]));
+    list.replaceChildren(...(rows.length ? rows : [element("li", { className: "hint", textContent: hint })]));
     list.scrollTop = list.scrollHeight;
   }
 
   button(what, message) {
-    const button = made("button", { type: "button", textContent: what, ariaLabel: `${what}: ${message.body.slice(0, 40)}` });
+    const button = element("button", { type: "button", textContent: what, ariaLabel: `${what}: ${message.body.slice(0, 40)}` });
     button.onclick = async () => {
-      if (what === "delete") return this.ask("DELETE", this.path(`messages/${message.message_id}`)).catch(() => this.look());
+      if (what === "delete") return this.request("DELETE", this.path(`messages/${message.message_id}`)).catch(() => this.refresh());
       this.editing = message.message_id;
       this.form.body.value = message.body;
       return this.form.body.focus();
@@ -205,22 +205,22 @@ class Person {
     const user = this.user;
     while (this.user === user) {
       try {
-        const answer = await fetch("/stream", { headers: { Authorization: `Bearer ${user.token}` } });
-        if (answer.status === 401) return await this.look();
-        const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+        const response = await fetch("/stream", { headers: { Authorization: `Bearer ${user.token}` } });
+        if (response.status === 401) return await this.refresh();
+        const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
         let text = "";
         for (let part = await reader.read(); !part.done; part = await reader.read()) {
           const events = (text + part.value).split("\n\n");
           text = events.pop();
           for (const event of events) {
-            if (event.startsWith("event: changed")) this.look();
+            if (event.startsWith("event: changed")) this.refresh();
             else report(JSON.parse(event.split("data: ")[1]));
           }
         }
       } catch {
         // Reconnect below.
       }
-      state("The application is not responding. Reconnecting …", true);
+      showState("The application is not responding. Reconnecting …", true);
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
   }
@@ -228,5 +228,5 @@ class Person {
 
 const people = [...document.querySelectorAll(".person")].map((section, index) => new Person(section, index));
 people.forEach((person) => person.begin());
-ask("GET", "/cache/stats").then(report);
+request("GET", "/cache/stats").then(report);
 setInterval(() => people.forEach((person) => person.user && person.online(true)), 60_000);

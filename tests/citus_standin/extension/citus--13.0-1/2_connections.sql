@@ -40,7 +40,7 @@ AS '$libdir/dblink', 'dblink_record';
 REVOKE EXECUTE ON FUNCTION citus_internal.dblink(text, text) FROM PUBLIC;
 
 -- Return the calling role, even inside a SECURITY DEFINER function.
-CREATE FUNCTION citus_internal.who() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog
+CREATE FUNCTION citus_internal.calling_role() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog
 AS $$ SELECT CASE current_setting('role') WHEN 'none' THEN session_user ELSE current_setting('role')::name END $$;
 
 CREATE FUNCTION citus_internal.owner() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog
@@ -91,7 +91,7 @@ REVOKE EXECUTE ON FUNCTION citus_internal.self(text, name) FROM PUBLIC;
 CREATE FUNCTION pg_catalog.citus_check_connection_to_node(nodename text, nodeport int DEFAULT 5432) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
-    PERFORM citus_internal.remote(nodename, nodeport, 'SELECT 1', citus_internal.who());
+    PERFORM citus_internal.remote(nodename, nodeport, 'SELECT 1', citus_internal.calling_role());
     RETURN true;
 EXCEPTION WHEN OTHERS THEN
     RAISE WARNING USING ERRCODE = SQLSTATE, MESSAGE = SQLERRM;

@@ -15,7 +15,7 @@ BEGIN
     END IF;
 END $$;
 
-CREATE FUNCTION citus_internal.the_node(name text, port int) RETURNS pg_dist_node LANGUAGE plpgsql
+CREATE FUNCTION citus_internal.get_node(name text, port int) RETURNS pg_dist_node LANGUAGE plpgsql
 SET search_path = pg_catalog AS $$
 DECLARE
     found pg_dist_node;

@@ -35,7 +35,7 @@ BEGIN
 END $$;
 
 -- Replace this node's metadata with the coordinator's, and create an empty copy of each missing table.
-CREATE FUNCTION citus_internal.accept_metadata(told jsonb) RETURNS void LANGUAGE plpgsql
+CREATE FUNCTION citus_internal.accept_metadata(payload jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
     item jsonb;
@@ -48,16 +48,16 @@ BEGIN
                               nodecluster, metadatasynced, shouldhaveshards)
     SELECT nodeid, groupid, nodename, nodeport, noderack, hasmetadata, isactive, noderole, nodecluster,
            metadatasynced, shouldhaveshards
-    FROM jsonb_populate_recordset(NULL::pg_dist_node, told -> 'nodes');
-    UPDATE pg_dist_local_group SET groupid = (told ->> 'group')::int;
+    FROM jsonb_populate_recordset(NULL::pg_dist_node, payload -> 'nodes');
+    UPDATE pg_dist_local_group SET groupid = (payload ->> 'group')::int;
     FOR old IN SELECT logicalrelid FROM pg_dist_partition JOIN pg_class ON pg_class.oid = logicalrelid LOOP
-        IF NOT EXISTS (SELECT FROM jsonb_array_elements(told -> 'tables') t
+        IF NOT EXISTS (SELECT FROM jsonb_array_elements(payload -> 'tables') t
                        WHERE to_regclass(format('%I.%I', t ->> 'schema', t ->> 'name')) = old) THEN
             EXECUTE format('DROP TABLE %s CASCADE', old);
         END IF;
     END LOOP;
     DELETE FROM pg_dist_partition;
-    FOR item IN SELECT * FROM jsonb_array_elements(told -> 'tables') LOOP
+    FOR item IN SELECT * FROM jsonb_array_elements(payload -> 'tables') LOOP
         place := format('%I.%I', item ->> 'schema', item ->> 'name');
         EXECUTE format('CREATE SCHEMA IF NOT EXISTS %I', item ->> 'schema');
         EXECUTE format('CREATE TABLE IF NOT EXISTS %s (%s)', place, item ->> 'columns');
@@ -67,14 +67,14 @@ BEGIN
         names := names || jsonb_build_object(item ->> 'logicalrelid', place);
     END LOOP;
     DELETE FROM pg_dist_colocation;
-    INSERT INTO pg_dist_colocation SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_colocation, told -> 'colocation');
+    INSERT INTO pg_dist_colocation SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_colocation, payload -> 'colocation');
     DELETE FROM pg_dist_placement;
-    INSERT INTO pg_dist_placement SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_placement, told -> 'placements');
+    INSERT INTO pg_dist_placement SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_placement, payload -> 'placements');
     DELETE FROM pg_dist_shard;
     INSERT INTO pg_dist_shard
     SELECT (names ->> (s ->> 'logicalrelid'))::regclass, (s ->> 'shardid')::bigint, (s ->> 'shardstorage')::"char",
         s ->> 'shardminvalue', s ->> 'shardmaxvalue'
-    FROM jsonb_array_elements(told -> 'shards') s;
+    FROM jsonb_array_elements(payload -> 'shards') s;
     PERFORM citus_internal.place_shards();
 END $$;
 
@@ -134,14 +134,14 @@ CREATE FUNCTION citus_internal.roles() RETURNS jsonb LANGUAGE sql SET search_pat
 $$;
 REVOKE EXECUTE ON FUNCTION citus_internal.roles() FROM PUBLIC;
 
-CREATE FUNCTION citus_internal.accept_roles(told jsonb) RETURNS void LANGUAGE plpgsql
+CREATE FUNCTION citus_internal.accept_roles(payload jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
     item jsonb;
     setting text;
     grants text;
 BEGIN
-    FOR item IN SELECT * FROM jsonb_array_elements(told -> 'roles') LOOP
+    FOR item IN SELECT * FROM jsonb_array_elements(payload -> 'roles') LOOP
         IF to_regrole(quote_ident(item ->> 'name')) IS NULL THEN
             EXECUTE format('CREATE ROLE %I %s', item ->> 'name', item ->> 'options');
         ELSE
@@ -154,7 +154,7 @@ BEGIN
                            substr(setting, strpos(setting, '=') + 1));
         END LOOP;
     END LOOP;
-    FOR grants IN SELECT * FROM jsonb_array_elements_text(told -> 'members') LOOP
+    FOR grants IN SELECT * FROM jsonb_array_elements_text(payload -> 'members') LOOP
         EXECUTE grants;
     END LOOP;
 END $$;

@@ -15,7 +15,7 @@ BEGIN
     PERFORM citus_internal.sync();
 END $$;
 
-CREATE FUNCTION citus_internal.reach(host text, port int) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+CREATE FUNCTION citus_internal.check_new_node(host text, port int) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 BEGIN
     BEGIN
         PERFORM citus_internal.remote(host, port, format('SELECT assign_distributed_transaction_id(0, 1, %L)', now()),
@@ -41,7 +41,7 @@ DECLARE
     target pg_dist_node;
 BEGIN
     PERFORM citus_internal.check_coordinator();
-    target := citus_internal.the_node(nodename, nodeport);
+    target := citus_internal.get_node(nodename, nodeport);
     PERFORM citus_internal.remote(nodename, nodeport, 'SELECT 1', citus_internal.owner());
     UPDATE pg_dist_node SET isactive = true, hasmetadata = true, metadatasynced = true WHERE nodeid = target.nodeid;
     PERFORM citus_internal.sync_roles(target);
@@ -86,7 +86,7 @@ BEGIN
     SELECT n.nodeid INTO id FROM pg_dist_node n WHERE n.nodename = $1 AND n.nodeport = $2;
     IF id IS NULL THEN
         id := citus_add_inactive_node($1, $2, $3, $4, $5);
-        PERFORM citus_internal.reach($1, $2);
+        PERFORM citus_internal.check_new_node($1, $2);
         PERFORM citus_activate_node($1, $2);
     END IF;
     RETURN id;
@@ -117,7 +117,7 @@ DECLARE
     target pg_dist_node;
 BEGIN
     PERFORM citus_internal.check_coordinator();
-    target := citus_internal.the_node(nodename, nodeport);
+    target := citus_internal.get_node(nodename, nodeport);
     PERFORM citus_internal.check_not_needed(target);
     PERFORM citus_internal.check_synced();
     IF target.noderole = 'primary' THEN
@@ -137,7 +137,7 @@ DECLARE
     target pg_dist_node;
 BEGIN
     PERFORM citus_internal.check_coordinator();
-    target := citus_internal.the_node(nodename, nodeport);
+    target := citus_internal.get_node(nodename, nodeport);
     IF target.groupid = 0 THEN
         RAISE EXCEPTION 'cannot change "isactive" field of the coordinator node' USING ERRCODE = 'internal_error';
     END IF;
@@ -164,7 +164,7 @@ DECLARE
     target pg_dist_node;
 BEGIN
     PERFORM citus_internal.check_coordinator();
-    target := citus_internal.the_node(nodename, nodeport);
+    target := citus_internal.get_node(nodename, nodeport);
     IF property <> 'shouldhaveshards' THEN
         RAISE EXCEPTION 'only the ''shouldhaveshards'' property can be set using this function'
             USING ERRCODE = 'internal_error';
@@ -215,7 +215,7 @@ BEGIN
     LOOP
         BEGIN
             result := citus_internal.remote(from_nodename, from_nodeport,
-                format('SELECT citus_check_connection_to_node(%L, %s)', to_nodename, to_nodeport), citus_internal.who());
+                format('SELECT citus_check_connection_to_node(%L, %s)', to_nodename, to_nodeport), citus_internal.calling_role());
         EXCEPTION WHEN OTHERS THEN
             RAISE WARNING USING ERRCODE = SQLSTATE, MESSAGE = SQLERRM;
             result := NULL;

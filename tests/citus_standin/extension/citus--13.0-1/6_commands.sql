@@ -4,9 +4,9 @@ CREATE FUNCTION citus_internal.run_on(target pg_dist_node, command text, warn bo
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
     IF target.nodeid IS NULL THEN
-        result := citus_internal.self(command, citus_internal.who());
+        result := citus_internal.self(command, citus_internal.calling_role());
     ELSE
-        result := citus_internal.remote(target.nodename, target.nodeport, command, citus_internal.who());
+        result := citus_internal.remote(target.nodename, target.nodeport, command, citus_internal.calling_role());
     END IF;
     result := coalesce(result, '');
     success := true;

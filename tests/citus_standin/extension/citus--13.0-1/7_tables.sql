@@ -5,7 +5,7 @@ DECLARE
     own pg_class := (SELECT c FROM pg_class c WHERE oid = target);
 BEGIN
     PERFORM citus_internal.check_coordinator();
-    IF NOT pg_has_role(citus_internal.who(), own.relowner, 'USAGE') THEN
+    IF NOT pg_has_role(citus_internal.calling_role(), own.relowner, 'USAGE') THEN
         RAISE EXCEPTION 'must be owner of table %', own.relname USING ERRCODE = 'insufficient_privilege';
     ELSIF own.relpersistence = 't' THEN
         RAISE EXCEPTION 'cannot distribute a temporary table' USING ERRCODE = 'feature_not_supported';
@@ -20,7 +20,7 @@ END $$;
 
 -- To distribute a table, the calling role must be able to connect to every node.
 CREATE FUNCTION citus_internal.check_user() RETURNS void LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog AS $$
-    SELECT citus_internal.remote(n.nodename, n.nodeport, 'SELECT 1', citus_internal.who())
+    SELECT citus_internal.remote(n.nodename, n.nodeport, 'SELECT 1', citus_internal.calling_role())
     FROM citus_internal.other_nodes() n
 $$;
 

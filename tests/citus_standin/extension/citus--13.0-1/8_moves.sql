@@ -99,8 +99,8 @@ CREATE FUNCTION pg_catalog.citus_move_shard_placement(
     shard_id bigint, source_node_name text, source_node_port int, target_node_name text, target_node_port int,
     shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto'
 ) RETURNS void LANGUAGE sql AS $$
-    SELECT citus_move_shard_placement(shard_id, (citus_internal.the_node(source_node_name, source_node_port)).nodeid,
-        (citus_internal.the_node(target_node_name, target_node_port)).nodeid, shard_transfer_mode)
+    SELECT citus_move_shard_placement(shard_id, (citus_internal.get_node(source_node_name, source_node_port)).nodeid,
+        (citus_internal.get_node(target_node_name, target_node_port)).nodeid, shard_transfer_mode)
 $$;
 
 CREATE FUNCTION pg_catalog.replicate_reference_tables(shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto')
@@ -174,12 +174,12 @@ CREATE FUNCTION pg_catalog.get_rebalance_table_shards_plan(
         -- Colocated shards move together.
         JOIN pg_dist_partition c ON c.colocationid = p.colocationid
         JOIN pg_dist_shard d ON d.logicalrelid = c.logicalrelid AND d.shardminvalue = own.shardminvalue
-    WHERE citus_internal.check_versions() AND citus_internal.check_room() AND m.shardid <> ALL (excluded_shard_list)
+    WHERE citus_internal.check_versions() AND citus_internal.check_shard_nodes() AND m.shardid <> ALL (excluded_shard_list)
         AND (relation IS NULL OR d.logicalrelid = relation)
     LIMIT max_shard_moves
 $$;
 
-CREATE FUNCTION citus_internal.check_room() RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+CREATE FUNCTION citus_internal.check_shard_nodes() RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 BEGIN
     IF NOT EXISTS (SELECT FROM pg_dist_node n WHERE n.isactive AND n.shouldhaveshards AND n.noderole = 'primary') THEN
         RAISE EXCEPTION 'Shard replication factor (1) cannot be greater than number of nodes with should_have_shards=true (0).'
@@ -189,7 +189,7 @@ BEGIN
 END $$;
 
 CREATE FUNCTION citus_internal.move_commands(
-    drain_only boolean, mode citus.shard_transfer_mode, OUT command text, OUT nodes int[], OUT told text
+    drain_only boolean, mode citus.shard_transfer_mode, OUT command text, OUT nodes int[], OUT progress_message text
 ) RETURNS SETOF record LANGUAGE sql SET search_path = pg_catalog AS $$
     SELECT format('SELECT pg_catalog.citus_move_shard_placement(%s,%s,%s,%L)', m.shardid, s.nodeid, t.nodeid, mode),
         ARRAY[s.nodeid, t.nodeid],
@@ -228,7 +228,7 @@ BEGIN
                                        nodename, nodeport), citus_internal.owner());
     PERFORM citus_internal.check_no_rebalance();
     IF EXISTS (SELECT FROM pg_dist_partition WHERE partmethod = 'h') THEN
-        PERFORM citus_internal.check_room();
+        PERFORM citus_internal.check_shard_nodes();
     END IF;
     PERFORM citus_internal.run_moves(true, shard_transfer_mode);
 END $$;
@@ -242,7 +242,7 @@ BEGIN
         IF mode = 'auto' THEN
             PERFORM citus_internal.check_replica_identity(NULL);
         END IF;
-        RAISE NOTICE '%', move.told;
+        RAISE NOTICE '%', move.progress_message;
         PERFORM citus_internal.self(move.command, citus_internal.owner());
     END LOOP;
 END $$;

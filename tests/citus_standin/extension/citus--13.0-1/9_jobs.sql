@@ -4,7 +4,7 @@ CREATE FUNCTION citus_internal.wake() RETURNS boolean LANGUAGE c VOLATILE STRICT
 AS 'MODULE_PATHNAME', 'citus_standin_wake';
 
 -- Resume a job that a server restart interrupted. The status functions call this.
-CREATE FUNCTION citus_internal.keep_going() RETURNS void LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog AS $$
+CREATE FUNCTION citus_internal.resume_jobs() RETURNS void LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog AS $$
     SELECT citus_internal.wake() WHERE EXISTS
         (SELECT FROM pg_dist_background_job WHERE state IN ('scheduled', 'running'))
         AND NOT EXISTS (SELECT FROM pg_stat_activity
@@ -23,7 +23,7 @@ CREATE FUNCTION citus_internal.end_job(job bigint) RETURNS void LANGUAGE sql SET
 $$;
 
 -- Sync the nodes with outdated metadata. Unreachable nodes are retried indefinitely.
-CREATE FUNCTION citus_internal.sync_late() RETURNS int LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+CREATE FUNCTION citus_internal.sync_outdated_nodes() RETURNS int LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     target pg_dist_node;
     pause int := 0;
@@ -45,13 +45,13 @@ END $$;
 CREATE FUNCTION citus_internal.background_step() RETURNS int LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     task pg_dist_background_task;
-    said text;
+    error_text text;
 BEGIN
     IF NOT pg_try_advisory_lock(713001, 0) THEN
         RETURN -3;
     END IF;
     IF EXISTS (SELECT FROM citus_internal.other_nodes() WHERE NOT metadatasynced) THEN
-        RETURN citus_internal.sync_late();
+        RETURN citus_internal.sync_outdated_nodes();
     END IF;
     SELECT * INTO task FROM pg_dist_background_task WHERE status = 'running' ORDER BY task_id LIMIT 1;
     IF FOUND THEN
@@ -60,9 +60,9 @@ BEGIN
             UPDATE pg_dist_background_task SET status = 'done', pid = NULL, message = ''
             WHERE task_id = task.task_id AND status = 'running';
         EXCEPTION WHEN OTHERS THEN
-            said := format(E'ERROR: %s\nCONTEXT: Citus Background Task Queue Executor: %s/%s for (%s/%s)\n', SQLERRM,
+            error_text := format(E'ERROR: %s\nCONTEXT: Citus Background Task Queue Executor: %s/%s for (%s/%s)\n', SQLERRM,
                 current_database(), pg_get_userbyid(task.owner), task.job_id, task.task_id);
-            UPDATE pg_dist_background_task SET pid = NULL, message = said,
+            UPDATE pg_dist_background_task SET pid = NULL, message = error_text,
                 status = CASE WHEN retry_count >= 32 THEN 'error' ELSE 'runnable' END::citus_task_status,
                 retry_count = coalesce(retry_count, 0) + 1,
                 not_before = clock_timestamp() + CASE coalesce(retry_count, 0)
@@ -134,7 +134,7 @@ CREATE FUNCTION pg_catalog.citus_job_list(
     OUT job_id bigint, OUT state citus_job_status, OUT job_type name, OUT description text,
     OUT started_at timestamptz, OUT finished_at timestamptz
 ) RETURNS SETOF record LANGUAGE sql SET search_path = pg_catalog AS $$
-    SELECT citus_internal.keep_going();
+    SELECT citus_internal.resume_jobs();
     SELECT job_id, state, job_type, description, started_at, finished_at FROM pg_dist_background_job ORDER BY job_id
 $$;
 
@@ -143,7 +143,7 @@ CREATE FUNCTION pg_catalog.citus_job_status(
     OUT job_id bigint, OUT state citus_job_status, OUT job_type name, OUT description text,
     OUT started_at timestamptz, OUT finished_at timestamptz, OUT details jsonb
 ) RETURNS SETOF record LANGUAGE sql SET search_path = pg_catalog AS $$
-    SELECT citus_internal.keep_going();
+    SELECT citus_internal.resume_jobs();
     SELECT j.job_id, j.state, j.job_type, j.description, j.started_at, j.finished_at, jsonb_build_object(
         'tasks', (
             SELECT coalesce(jsonb_agg(jsonb_build_object('state', t.status, 'task_id', t.task_id, 'command', t.command,
@@ -170,19 +170,19 @@ AS $$ SELECT * FROM citus_job_status(citus_internal.last_rebalance(), raw) $$;
 CREATE FUNCTION pg_catalog.citus_job_wait(jobid bigint, desired_status citus_job_status DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
-    now_is citus_job_status;
+    current_state citus_job_status;
 BEGIN
     LOOP
-        PERFORM citus_internal.keep_going();
-        SELECT state INTO now_is FROM pg_dist_background_job WHERE job_id = jobid;
-        IF now_is IS NULL THEN
+        PERFORM citus_internal.resume_jobs();
+        SELECT state INTO current_state FROM pg_dist_background_job WHERE job_id = jobid;
+        IF current_state IS NULL THEN
             RAISE EXCEPTION 'no job found for job with jobid: %', jobid USING ERRCODE = 'internal_error';
         END IF;
-        EXIT WHEN now_is = desired_status OR now_is IN ('finished', 'cancelled', 'failed');
+        EXIT WHEN current_state = desired_status OR current_state IN ('finished', 'cancelled', 'failed');
         PERFORM pg_sleep(0.1);
     END LOOP;
-    IF desired_status IS NOT NULL AND now_is <> desired_status THEN
-        RAISE EXCEPTION 'Job reached terminal state "%" instead of desired state "%"', now_is, desired_status
+    IF desired_status IS NOT NULL AND current_state <> desired_status THEN
+        RAISE EXCEPTION 'Job reached terminal state "%" instead of desired state "%"', current_state, desired_status
             USING ERRCODE = 'internal_error';
     END IF;
 END $$;
@@ -212,14 +212,14 @@ BEGIN
     END IF;
 END $$;
 
-CREATE FUNCTION citus_internal.running_rebalance(verb text) RETURNS bigint LANGUAGE plpgsql
+CREATE FUNCTION citus_internal.running_rebalance(operation text) RETURNS bigint LANGUAGE plpgsql
 SET search_path = pg_catalog AS $$
 DECLARE
     job bigint;
 BEGIN
     SELECT max(job_id) INTO job FROM pg_dist_background_job
     WHERE job_type = 'rebalance' AND state IN ('scheduled', 'running', 'cancelling', 'failing');
-    IF job IS NULL AND verb = 'stop' THEN
+    IF job IS NULL AND operation = 'stop' THEN
         RAISE EXCEPTION 'no ongoing rebalance that can be stopped' USING ERRCODE = 'internal_error';
     ELSIF job IS NULL THEN
         RAISE WARNING 'no ongoing rebalance that can be waited on';
