@@ -103,7 +103,7 @@ class Generator:
         name = self.random.choice(sorted(config))
         faults = [
             self.typo,
-            self.other_version,
+            self.unsupported_directive,
             self.wrong_case,
             self.bad_unit,
             self.duplicate,
@@ -174,7 +174,7 @@ class Generator:
         )
         config[other.replace("\n", "")] = config.pop(name)
 
-    def other_version(self, config: dict, name: str) -> None:
+    def unsupported_directive(self, config: dict, name: str) -> None:
         """Add a directive of another Redis version."""
         others = sorted(set(self.schema) - set(self.known))
         other = self.random.choice(others)
