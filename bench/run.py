@@ -1,18 +1,19 @@
-"""Time Cistern beside a shell script, pyinfra and peer roles: first run, unchanged run, one changed directive.
+"""Time Cistern, a shell script, pyinfra and third-party roles: first run, unchanged run, and one changed setting.
 
-    make bench                            1, 4 and 8 hosts, 3 under Sentinel, 3 with TLS too, 3 with Citus, 32 on 8
-                                          machines, the lab
-    BENCH_HOSTS="1 4" make bench          other numbers of hosts, up to 8; sentinel, tls, citus, many, site for others
-    BENCH_REPEAT=3 make bench             how often each unchanged and changed run is timed (5); first runs take a third
-    BENCH_PEERS=~/roles make bench        each folder in ~/roles is a role that is timed too
+    make bench                            everything: 1, 4 and 8 hosts, and all the setups listed below
+    BENCH_HOSTS="1 4" make bench          only these host counts (up to 8) or setups
+    BENCH_REPEAT=3 make bench             rounds (default 5); first runs are repeated a third as often
+    BENCH_PEERS=~/roles make bench        also time each role in ~/roles
     BENCH_HOSTS="4 site" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
+Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines) and site (the lab).
+
 Ansible runs with its default callback. The limits are in report.py; three need geerlingguy.redis in BENCH_PEERS.
-All take turns within one round, so whatever else the machine does falls on all of them; the table shows medians.
-Each contender has hosts of its own, made anew before every first run. After each run the servers are asked for
-their values, which is not timed: who is fast and wrong is out. `ping` is `ansible all -m ping -b` on Cistern's hosts.
-A whole run writes bench/results.json and the table of docs/performance.md; any other only prints.
-That of docs/redis-tls.md is written where TLS was measured.
+The tools alternate within each round, so background load affects all of them; the table shows medians. Each tool has
+its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
+(not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
+
+A complete run updates bench/results.json and docs/performance.md. A run that includes tls updates docs/redis-tls.md.
 """
 
 import os
@@ -22,103 +23,109 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import contenders as field
+import contenders
 import redis
 import report
 import tls
 
-HOSTS_PY = field.ROOT / "lab" / "hosts.py"
-ALL_HOSTS = field.INVENTORY / "all.yml"
-WHOLE = [1, 4, 8]
+HOSTS_PY = contenders.ROOT / "lab" / "hosts.py"
+ALL_HOSTS = contenders.INVENTORY / "all.yml"
+DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
-WIDE = ["many", "site"]
-# maxmemory goes to and fro between these two
+LARGE_SETUPS = ["many", "site"]
+# The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
 
 
-def need_pyinfra():
-    """bench/.venv from bench/requirements.lock, when it is missing or was made from another lock."""
-    lock = field.BENCH / "requirements.lock"
-    venv = field.BENCH / ".venv"
+def install_pyinfra():
+    """Create bench/.venv if it is missing or does not match bench/requirements.lock."""
+    lock = contenders.BENCH / "requirements.lock"
+    venv = contenders.BENCH / ".venv"
     stamp = venv / ".made-from"
     wanted = lock.read_text() + sys.version
     if stamp.exists() and stamp.read_text() == wanted:
         return
-    print("making bench/.venv for pyinfra", flush=True)
+    print("Installing pyinfra in bench/.venv", flush=True)
     subprocess.run([sys.executable, "-m", "venv", "--clear", venv], check=True)
     subprocess.run([venv / "bin" / "pip", "install", "-qq", "--require-hashes", "--no-deps", "-r", lock], check=True)
     stamp.write_text(wanted)
 
 
-def lab(verb, hosts):
-    """`lab/hosts.py up` or `down` for these hosts."""
-    field.write_json(
+def manage_hosts(operation, hosts):
+    """Run `lab/hosts.py up` or `down` for {name: address}."""
+    contenders.write_json(
         ALL_HOSTS,
         {
             "all": {
-                "vars": {"lab_network": "bench", "lab_subnet": f"{field.SUBNET}.0/24"},
+                "vars": {"lab_network": "bench", "lab_subnet": f"{contenders.SUBNET}.0/24"},
                 "hosts": {name: {"ansible_host": address} for name, address in hosts.items()},
             }
         },
     )
-    subprocess.run([sys.executable, HOSTS_PY, verb, "-i", ALL_HOSTS], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([sys.executable, HOSTS_PY, operation, "-i", ALL_HOSTS], check=True, stdout=subprocess.DEVNULL)
 
 
-def fresh_hosts(everyone, count):
-    """New hosts for everyone. Their package lists count as new, so that no first run waits for a mirror."""
-    hosts = {name: address for each in everyone for name, address in each.hosts(count).items()}
-    lab("down", hosts)
-    lab("up", hosts)
+def recreate_hosts(participants, count):
+    """Recreate the hosts. Their apt lists are marked as fresh, so that no first run waits for a mirror."""
+    hosts = {name: address for each in participants for name, address in each.hosts(count).items()}
+    manage_hosts("down", hosts)
+    manage_hosts("up", hosts)
 
     def touch(name):
-        podman = [field.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
+        podman = [contenders.ROOT / "lab" / "podman", "exec", f"cistern-bench-{name}"]
         subprocess.run([*podman, "touch", "/var/lib/apt/lists"], check=True)
 
     with ThreadPoolExecutor() as pool:
         list(pool.map(touch, hosts))
 
 
-def look(contender, count, maxmemory):
-    """The identities of its servers, once every one has the wanted maxmemory; a new identity is a restart."""
-    if not contender.can_change:
+def verify_servers(provisioner, count, maxmemory):
+    """Verify maxmemory on each server and return the run_id values, which change on restart.
+
+    Return None if the provisioner cannot be configured. Raise RunFailed if a server is unreachable or has another
+    value.
+    """
+    if not provisioner.can_change:
         return None
     identities = []
-    for name, address in contender.hosts(count).items():
-        with redis.Redis(address, password=field.PASSWORD, socket_timeout=5) as server:
+    for name, address in provisioner.hosts(count).items():
+        with redis.Redis(address, password=contenders.PASSWORD, socket_timeout=5) as server:
             try:
-                has = int(server.config_get("maxmemory")["maxmemory"])
+                actual = int(server.config_get("maxmemory")["maxmemory"])
                 identities.append(server.info("server")["run_id"])
             except redis.RedisError as error:
-                raise field.RunFailed(f"after a run of {contender.name}, {name} does not answer: {error}") from error
-        if has != BYTES[maxmemory]:
-            raise field.RunFailed(
-                f"after a run of {contender.name}, {name} has maxmemory {has}, not {BYTES[maxmemory]}"
+                raise contenders.RunFailed(
+                    f"{name} is unreachable after a run of {provisioner.name}: {error}"
+                ) from error
+        if actual != BYTES[maxmemory]:
+            raise contenders.RunFailed(
+                f"{name} has maxmemory {actual} after a run of {provisioner.name}; expected {BYTES[maxmemory]}"
             )
     return identities
 
 
 class Bench:
-    """The times of everyone, and who restarted a server."""
+    """Runs a set of provisioners, and records their times, failures and server restarts."""
 
-    def __init__(self, everyone):
-        self.everyone = everyone
+    def __init__(self, participants):
+        self.participants = participants
         self.seconds = {}
         self.restarted = set()
         self.failed = {}
         self.identities = {}
         self.answers = []
 
-    def round(self, case, count, maxmemory, label):
-        """Everyone runs once, in turn."""
+    def run_round(self, case, count, maxmemory, label):
+        """Run each provisioner once."""
         print(f"{label:<44}", end="", flush=True)
-        for each in self.everyone:
+        for each in self.participants:
             if each.name in self.failed or case not in each.cases or (case == "change" and not each.can_change):
                 continue
             try:
                 seconds = each.run(count, maxmemory)
-                now = look(each, count, maxmemory)
-            except (field.RunFailed, subprocess.TimeoutExpired) as error:
+                now = verify_servers(each, count, maxmemory)
+            except (contenders.RunFailed, subprocess.TimeoutExpired) as error:
                 self.failed[each.name] = str(error)
                 print(f"  {each.name} FAILED", end="", flush=True)
                 continue
@@ -129,99 +136,101 @@ class Bench:
             print(f"  {each.name} {seconds:.2f}", end="", flush=True)
         print(flush=True)
 
-    def three(self, repeat):
-        """Unchanged runs of three hosts, of each kind in turn."""
-        print("3 hosts: new hosts", flush=True)
-        fresh_hosts(self.everyone, 3)
-        self.round("first", 3, SMALL, "3 hosts of each kind, first run")
-        for turn in range(repeat):
-            self.round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {turn + 1} of {repeat}")
-        doors = [each for each in self.everyone if isinstance(each, field.CisternSentinel)]
-        if len(doors) == 2 and not self.failed:
+    def run_three_host_setups(self, repeat):
+        """Time unchanged runs of each three-host setup, and compare throughput with and without TLS."""
+        print("3 hosts: creating hosts", flush=True)
+        recreate_hosts(self.participants, 3)
+        self.run_round("first", 3, SMALL, "3 hosts of each kind, first run")
+        for round_index in range(repeat):
+            self.run_round("unchanged", 3, SMALL, f"3 hosts of each kind, unchanged {round_index + 1} of {repeat}")
+        sentinel_setups = [each for each in self.participants if isinstance(each, contenders.CisternSentinel)]
+        if len(sentinel_setups) == 2 and not self.failed:
             try:
-                self.answers = tls.measure(doors, repeat)
+                self.answers = tls.measure(sentinel_setups, repeat)
             except (AssertionError, ValueError, KeyError) as error:
                 self.failed["answers"] = f"redis-benchmark could not be run: {error}"
 
-    def many(self, repeat):
-        """Unchanged runs of 8 and of 32 inventory hosts, both on 8 machines, and a ping of the same."""
-        print("32 hosts on 8 machines: new hosts", flush=True)
-        fresh_hosts(self.everyone[:1], 8)
-        self.everyone[0].run(32, SMALL)
-        for turn in range(repeat):
+    def run_many_instances(self, repeat):
+        """Time unchanged runs and pings of 8 and 32 inventory hosts, both on 8 machines."""
+        print("32 hosts on 8 machines: creating hosts", flush=True)
+        recreate_hosts(self.participants[:1], 8)
+        self.participants[0].run(32, SMALL)
+        for round_index in range(repeat):
             for count in (8, 32):
-                self.round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {turn + 1} of {repeat}")
+                self.run_round("unchanged", count, SMALL, f"{count} hosts on 8 machines, {round_index + 1} of {repeat}")
 
-    def site(self, repeat):
-        """Unchanged runs of site.yml on the lab, and a ping of the same."""
-        print("the lab: make up", flush=True)
-        with (field.STATE / "up.log").open("wb") as log:
-            subprocess.run([field.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
-        for turn in range(repeat):
-            self.round("unchanged", 8, SMALL, f"the lab, unchanged {turn + 1} of {repeat}")
+    def run_lab(self, repeat):
+        """Time unchanged runs of site.yml and pings on the lab."""
+        print("Lab: running make up", flush=True)
+        with (contenders.STATE / "up.log").open("wb") as log:
+            subprocess.run([contenders.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
+        for round_index in range(repeat):
+            self.run_round("unchanged", 8, SMALL, f"Lab, unchanged {round_index + 1} of {repeat}")
 
-    def size(self, count, repeat):
-        """All rounds with so many hosts."""
+    def run_host_count(self, count, repeat):
+        """Time first, unchanged and changed runs on `count` hosts."""
         hosts = f"{count} host{'s' if count > 1 else ''}"
         firsts = -(-repeat // 3)
-        for turn in range(firsts):
-            print(f"{hosts}: new hosts", flush=True)
-            fresh_hosts(self.everyone, count)
-            self.round("first", count, SMALL, f"{hosts}, first run {turn + 1} of {firsts}")
+        for round_index in range(firsts):
+            print(f"{hosts}: creating hosts", flush=True)
+            recreate_hosts(self.participants, count)
+            self.run_round("first", count, SMALL, f"{hosts}, first run {round_index + 1} of {firsts}")
         now, other = SMALL, BIG
-        for turn in range(repeat):
-            self.round("unchanged", count, now, f"{hosts}, unchanged {turn + 1} of {repeat}")
+        for round_index in range(repeat):
+            self.run_round("unchanged", count, now, f"{hosts}, unchanged {round_index + 1} of {repeat}")
             now, other = other, now
-            self.round("change", count, now, f"{hosts}, maxmemory {now} {turn + 1} of {repeat}")
+            self.run_round("change", count, now, f"{hosts}, maxmemory {now} {round_index + 1} of {repeat}")
 
 
 def main():
-    words = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site").split()
-    sizes = [int(word) for word in words if word.isdigit()]
+    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site").split()
+    sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
-    if not words or {*words} - {*map(str, range(1, 9)), *KINDS, *WIDE} or repeat < 1:
+    if not selection or {*selection} - {*map(str, range(1, 9)), *KINDS, *LARGE_SETUPS} or repeat < 1:
         sys.exit(
-            "bench: BENCH_HOSTS are numbers from 1 to 8, sentinel, tls, citus, many, site; BENCH_REPEAT is 1 or more"
+            "bench: BENCH_HOSTS accepts 1 to 8, sentinel, tls, citus, many and site. BENCH_REPEAT must be at least 1."
         )
     if peers and not Path(peers).is_dir():
-        sys.exit(f"bench: BENCH_PEERS names {peers}, which is no folder")
-    field.STATE.mkdir(exist_ok=True)
-    everyone = field.all_contenders(peers)
-    bench, three = Bench(everyone), Bench(field.of_three(words))
-    many, site = Bench(field.of_many()), Bench(field.of_site())
+        sys.exit(f"bench: BENCH_PEERS ({peers}) is not a directory.")
+    contenders.STATE.mkdir(exist_ok=True)
+    participants = contenders.create_provisioners(peers)
+    bench, three = Bench(participants), Bench(contenders.create_three_host_setups(selection))
+    many, site = Bench(contenders.create_scaling_setups()), Bench(contenders.create_lab_setups())
     start = time.monotonic()
     try:
-        need_pyinfra()
+        install_pyinfra()
         for count in sizes:
-            bench.size(count, repeat)
-        if {*words} & {*KINDS}:
-            three.three(repeat)
-        if "many" in words:
-            many.many(repeat)
-        if "site" in words:
-            site.site(repeat)
+            bench.run_host_count(count, repeat)
+        if {*selection} & {*KINDS}:
+            three.run_three_host_setups(repeat)
+        if "many" in selection:
+            many.run_many_instances(repeat)
+        if "site" in selection:
+            site.run_lab(repeat)
     except subprocess.CalledProcessError as error:
         sys.exit(f"bench: `{' '.join(map(str, error.cmd))}` failed")
     finally:
-        lab(
+        manage_hosts(
             "down",
             {
                 name: address
-                for each in [*everyone, *three.everyone, *many.everyone[:1]]
+                for each in [*participants, *three.participants, *many.participants[:1]]
                 for name, address in each.hosts(8).items()
             },
         )
     bench.failed |= three.failed | many.failed | site.failed
-    results = report.results(
+    results = report.collect_results(
         {"runs": bench, "three": three, "many": many, "site": site}, sizes, repeat, time.monotonic() - start
     )
-    whole = words == [*map(str, WHOLE), *KINDS, *WIDE] and not bench.failed
-    report.write(results, field.BENCH / "results.json" if whole else field.STATE / "results.json", whole)
+    is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
+    report.write(
+        results, contenders.BENCH / "results.json" if is_complete else contenders.STATE / "results.json", is_complete
+    )
     for message in bench.failed.values():
         print(message, file=sys.stderr)
-    # the acceptance comes last, where it is read
-    missed = not report.accepted(results)
+    # Print the comparison with the limits last, where it is easiest to see.
+    missed = not report.check_limits(results)
     sys.exit(1 if missed or bench.failed else 0)
 
 

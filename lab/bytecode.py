@@ -1,8 +1,8 @@
-"""Keep the bytecode of the modules that Ansible sends, on a host of the tests.
+"""Cache the bytecode of Ansible modules on a test host.
 
-They arrive as source in an archive, and Python compiles them anew for each task: a third of what a task costs the host.
-That is what a real host pays, and what is measured; only the tests have better things to do. Where an inventory says
-`lab_keeps_bytecode`, the host has the folder.
+Ansible sends modules as source in a zip archive, and compiling them takes a third of each task's CPU time on the host.
+The cache is active only on hosts with `lab_keeps_bytecode`, where the cache directory exists. Benchmarks do not use it,
+because real hosts pay this cost.
 """
 
 import functools
@@ -11,22 +11,22 @@ import marshal
 import os
 import zipimport
 
-FOLDER = "/var/cache/lab-bytecode"
+CACHE_DIRECTORY = "/var/cache/lab-bytecode"
 
 
-def kept(compile_source):
-    """Return what loads the code of a source, or compiles it and keeps that where this user may."""
+def with_disk_cache(compile_source):
+    """Wrap compile_source with an on-disk cache, which is updated only if the user can write to it."""
 
-    # an archive is asked for the code of a module twice: where the module lies, and when it is run
+    # zipimport compiles each module twice: once to find its file name, and once to run it.
     @functools.cache
     def load_or_compile(path, source):
-        name = f"{FOLDER}/{hashlib.sha1(source).hexdigest()}"
+        name = f"{CACHE_DIRECTORY}/{hashlib.sha1(source).hexdigest()}"
         try:
             with open(name, "rb") as file:
                 return marshal.load(file)
         except OSError:
             code = compile_source(path, source)
-        if os.access(FOLDER, os.W_OK):
+        if os.access(CACHE_DIRECTORY, os.W_OK):
             with open(f"{name}.{os.getpid()}", "wb") as file:
                 marshal.dump(code, file)
             os.rename(file.name, name)
@@ -35,4 +35,4 @@ def kept(compile_source):
     return load_or_compile
 
 
-zipimport._compile_source = kept(zipimport._compile_source)
+zipimport._compile_source = with_disk_cache(zipimport._compile_source)

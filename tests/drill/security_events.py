@@ -1,4 +1,4 @@
-"""Deployments that begin plain and open, and are secured by ordinary runs while an application works, and back."""
+"""Drill events that enable and disable TLS, ACL users and the firewall while an application is running."""
 
 import json
 import subprocess
@@ -9,102 +9,108 @@ import instances
 from application import READ
 from cluster import Cluster
 from cluster_load import ClusterLoad
-from deployment import Deployment, Watched
+from deployment import Deployment, SentinelDeployment
 from either_way_load import EitherWayClusterLoad, EitherWayLoad
 from event import NO_GAP, Events
 from load import Load
 
 EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
-OPEN = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
-OPEN.update(redis_default_user=True, redis_users=[])
-# The longest way, from plain text to TLS alone, has three steps.
-RUNS = 5
+UNSECURED = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firewall": False}
+UNSECURED.update(redis_default_user=True, redis_users=[])
+# Maximum playbook runs per change. The longest change, from plaintext to required TLS, takes three.
+MAX_RUNS = 5
 CA = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 99 -subj /CN=another"
 CA += " -addext keyUsage=critical,keyCertSign,cRLSign"
 
 
 class Secured(Deployment):
-    """What `declared` says is laid over the inventory; `runs` of the playbooks are counted."""
+    """A deployment that starts unsecured. `overrides` are extra variables for every run; `runs` counts the runs."""
 
-    # the .env of the application is on its first host
-    options_of_app = ()
+    # Extra ansible-playbook options that add an application host. The .env file is read from the first one.
+    app_options = ()
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
-        self.options = [*self.options, *self.options_of_app]
-        self.folder = tempfile.TemporaryDirectory(prefix="cistern-security-")
-        self.host = next(iter(instances.read([str(inventory), *self.options_of_app[1:]], "app").values())).host
-        # this machine has the clients, and is nowhere in the inventory
+        self.options = [*self.options, *self.app_options]
+        self.directory = tempfile.TemporaryDirectory(prefix="cistern-security-")
+        self.host = next(iter(instances.read([str(inventory), *self.app_options[1:]], "app").values())).host
+        # The clients run on this machine, which is not in the inventory.
         allowed = f"{next(iter(self.nodes.values())).address.rpartition('.')[0]}.1"
-        self.declared, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0
-        self.lay_over(OPEN)
+        self.overrides, self.runs = {"firewall_allow": [allowed], "app_env_redis_user": ""}, 0
+        self.override(UNSECURED)
 
-    def lay_over(self, values):
-        """Let the runs from now on have other values of variables; nothing is run."""
-        self.declared = {**self.declared, **values}
+    def override(self, values):
+        """Override variables for later runs."""
+        self.overrides = {**self.overrides, **values}
         for node in self.nodes.values():
             node.vars.update(values)
 
     def run(self, more=None, name=None):
         self.runs += name != "app_env"
-        return super().run({**self.declared, **(more or {})}, name)
+        return super().run({**self.overrides, **(more or {})}, name)
 
     def check(self):
-        return self.playbook.check(self.declared, options=self.options)
+        return self.playbook.check(self.overrides, options=self.options)
 
     def provision(self):
         super().provision()
-        super().run(self.declared, "app_env")
+        super().run(self.overrides, "app_env")
 
-    def bring(self, more=None, **values):
-        """Declare something, and run until it is so. After each run all links are up, and the application is told."""
-        self.lay_over(values)
-        for _run in range(RUNS):
-            said = " ".join(self.run(more).output.split())
-            self.wait("the links of all replicas", self.are_linked)
+    def apply_change(self, more=None, **values):
+        """Override variables, and rerun the playbook until the change is complete.
+
+        After each run, wait for replication and regenerate the application's .env file.
+        """
+        self.override(values)
+        for _run in range(MAX_RUNS):
+            output = " ".join(self.run(more).output.split())
+            self.wait("all replication links", self.are_linked)
             self.run(name="app_env")
             self.load.ways = self.ways()
-            if "[TLS_ROLLOUT_" not in said:
-                self.wait_whole()
+            if "[TLS_ROLLOUT_" not in output:
+                self.wait_until_healthy()
                 return
-        raise AssertionError(f"not reached after {RUNS} runs: {said}")
+        raise AssertionError(f"the change is incomplete after {MAX_RUNS} runs: {output}")
 
     def are_linked(self):
         reported = [node.direct().info("replication") for node in self.nodes.values()]
         return all(each.get("master_link_status", "up") == "up" for each in reported)
 
     def ways(self):
-        """Return loads by either way, that of the .env first; as long as it names no CAs, the one that is to come."""
+        """Return loads for TLS and plaintext, with the transport in .env first.
+
+        Until .env names a CA, the TLS load uses the deployment's CA if that exists.
+        """
         values = json.loads(self.host.check_output(READ))
-        coming = Path(next(iter(self.nodes.values())).vars["redis_ca_dir"], "ca.crt")
+        deployment_ca = Path(next(iter(self.nodes.values())).vars["redis_ca_dir"], "ca.crt")
         authorities = ""
         if "REDIS_TLS_CA" in values:
             authorities = self.host.check_output(f"cat {values['REDIS_TLS_CA']}")
-        elif coming.is_file():
-            authorities = coming.read_text(encoding="ascii")
+        elif deployment_ca.is_file():
+            authorities = deployment_ca.read_text(encoding="ascii")
         if not authorities:
-            return [self.way(values, None)]
-        file = Path(self.folder.name, f"{self.runs}.crt")
+            return [self.create_load(values, None)]
+        file = Path(self.directory.name, f"{self.runs}.crt")
         file.write_text(authorities, encoding="ascii")
-        return [self.way(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
+        return [self.create_load(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
 
-    def ends(self, name, ca):
-        """Return where all listen, by the variable with the port."""
+    def endpoints(self, name, ca):
+        """Return [(address, port)] of all nodes. `name` is the port variable, with {} where "tls_" is inserted."""
         return [(node.address, int(node.vars[name.format("tls_" if ca else "")])) for node in self.nodes.values()]
 
 
-class SecuredWatched(Secured, Watched):
-    """Under Sentinel."""
+class SecuredSentinel(Secured, SentinelDeployment):
+    """The Sentinel variant."""
 
     def new_load(self):
         self.load = EitherWayLoad(rate=80)
         self.load.ways = self.ways()
         return self.load
 
-    def way(self, values, ca):
+    def create_load(self, values, ca):
         return Load(
-            self.ends("redis_sentinel_{}port", ca),
+            self.endpoints("redis_sentinel_{}port", ca),
             values["REDIS_SENTINEL_MASTER"],
             values["REDIS_PASSWORD"],
             values["REDIS_SENTINEL_PASSWORD"],
@@ -114,24 +120,24 @@ class SecuredWatched(Secured, Watched):
 
 
 class SecuredCluster(Secured, Cluster):
-    """A cluster. Its application is on the machine that is spare."""
+    """The Cluster variant. The application host is the spare machine."""
 
-    options_of_app = ("--inventory", str(Path(__file__).with_name("app.yml")))
+    app_options = ("--inventory", str(Path(__file__).with_name("app.yml")))
 
     def new_load(self):
         self.load = EitherWayClusterLoad((), None, self.owners(), rate=30)
         self.load.ways = self.ways()
         return self.load
 
-    def way(self, values, ca):
-        ends = self.ends("redis_{}port", ca)
-        return ClusterLoad(ends, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
+    def create_load(self, values, ca):
+        endpoints = self.endpoints("redis_{}port", ca)
+        return ClusterLoad(endpoints, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
 
 
 def transition(name, title):
-    """Declare a way from one state to another; what its event returns is how many runs it takes."""
+    """Register a security change as an event whose note is the number of playbook runs that it took."""
 
-    def keep(function):
+    def register(function):
         def counted(deployment):
             before = deployment.runs
             function(deployment)
@@ -139,67 +145,69 @@ def transition(name, title):
 
         return EVENTS.event(name, title, lost=0, gap=NO_GAP)(counted)
 
-    return keep
+    return register
 
 
 @transition("tls-on", "`redis_tls`: `off` to `required`")
 def tls_on(deployment):
-    deployment.bring(redis_tls="required")
+    deployment.apply_change(redis_tls="required")
 
 
-@transition("users-on", "`redis_users`: one for the application, which changes over to it")
+@transition("users-on", "`redis_users`: user added, application switched to it")
 def users_on(deployment):
-    deployment.bring(redis_users=[USER])
-    deployment.bring(app_env_redis_user=USER["name"])
+    deployment.apply_change(redis_users=[USER])
+    deployment.apply_change(app_env_redis_user=USER["name"])
 
 
-@transition("users-changed", "`redis_users`: other rules, another user beside")
+@transition("users-changed", "`redis_users`: rules changed, second user added")
 def users_changed(deployment):
-    deployment.bring(redis_users=[{**USER, "rules": "~* &* +@all -@dangerous +info +role"}, {**USER, "name": "other"}])
+    deployment.apply_change(
+        redis_users=[{**USER, "rules": "~* &* +@all -@dangerous +info +role"}, {**USER, "name": "other"}]
+    )
 
 
 @transition("default-off", "`redis_default_user`: on to off")
 def default_off(deployment):
-    deployment.bring(redis_default_user=False)
+    deployment.apply_change(redis_default_user=False)
 
 
 @transition("new-certificates", "`redis_rotate_certificates`: new keys and certificates")
-def new_certificates(deployment):
-    deployment.bring({"redis_rotate_certificates": deployment.name})
+def rotate_certificates(deployment):
+    deployment.apply_change({"redis_rotate_certificates": deployment.name})
 
 
-@transition("another-ca", "another CA, trusted beside the former one first")
-def another_ca(deployment):
-    former = Path(next(iter(deployment.nodes.values())).vars["redis_ca_dir"])
-    new = Path(deployment.folder.name, "new")
+@transition("another-ca", "CA replaced, with both CAs trusted during the change")
+def replace_ca(deployment):
+    old = Path(next(iter(deployment.nodes.values())).vars["redis_ca_dir"])
+    new = Path(deployment.directory.name, "new")
     new.mkdir()
     subprocess.run([*CA.split(), "-keyout", new / "ca.key", "-out", new / "ca.crt"], check=True, capture_output=True)
-    for signs, trusted in ((former, new), (new, former), (new, None)):
-        folder = Path(tempfile.mkdtemp(dir=deployment.folder.name))
+    for issuer, trusted in ((old, new), (new, old), (new, None)):
+        directory = Path(tempfile.mkdtemp(dir=deployment.directory.name))
         for name in ("ca.crt", "ca.key"):
-            (folder / name).write_bytes((signs / name).read_bytes())
+            (directory / name).write_bytes((issuer / name).read_bytes())
         if trusted:
-            (folder / "trusted").mkdir()
-            (folder / "trusted/other.crt").write_bytes((trusted / "ca.crt").read_bytes())
-        deployment.bring(redis_ca_dir=str(folder))
+            (directory / "trusted").mkdir()
+            (directory / "trusted/other.crt").write_bytes((trusted / "ca.crt").read_bytes())
+        deployment.apply_change(redis_ca_dir=str(directory))
 
 
 @transition("firewall-on", "`cistern_firewall`: off to on")
 def firewall_on(deployment):
-    deployment.bring(cistern_firewall=True)
+    deployment.apply_change(cistern_firewall=True)
 
 
 @transition("firewall-off", "`cistern_firewall`: on to off")
 def firewall_off(deployment):
-    deployment.bring(cistern_firewall=False)
+    deployment.apply_change(cistern_firewall=False)
 
 
-@transition("default-on", "`redis_default_user`: off to on, and the application back to it")
+@transition("default-on", "`redis_default_user`: off to on, application switched back to it")
 def default_on(deployment):
-    deployment.bring(redis_default_user=True)
-    deployment.bring(app_env_redis_user="")
+    deployment.apply_change(redis_default_user=True)
+    deployment.apply_change(app_env_redis_user="")
 
 
 @transition("tls-off", "`redis_tls`: `required` to `off`")
 def tls_off(deployment):
-    deployment.bring(redis_tls="off")
+    deployment.apply_change(redis_tls="off")

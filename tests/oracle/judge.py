@@ -1,15 +1,15 @@
-"""Asks the real redis-server of this machine. Runs on a host, needs nothing but Python; JSON in, JSON out.
+"""Test configurations against the real redis-server of a host. Uses only the standard library.
 
-The controller hands over this file with `python3 -c` and the question on standard input:
+The controller runs this file with `python3 -c`, sends a JSON request on stdin, and reads a JSON result from stdout:
   {"do": "start", "files": {name: text}, "candidates": [{"text": redis.conf, "ping": true}, ...]}
-      starts the server on each candidate, in a folder of its own that the text calls /ORACLE, until it accepts
-      connections or gives up; the answer is null for a good one, else what the server said.
+      Start a server with each candidate, in a temporary directory that replaces /ORACLE in the text. The result has
+      null for each server that accepted connections, and the error log for each that did not.
   {"do": "facts", "names": [...]}
-      version, CONFIG GET *, CONFIG GET of each name, and what CONFIG SET says to each value.
-  {"do": "read", "files": {}, "text": redis.conf, "password": it, "names": [...]}
-      starts the server and says what CONFIG GET has for each name.
+      Return the version, CONFIG GET *, CONFIG GET of each name, and the reply to CONFIG SET with each current value.
+  {"do": "read", "files": {}, "text": redis.conf, "password": password, "names": [...]}
+      Start a server and return CONFIG GET of each name.
 
-Parsing alone is not enough of a judge: ACL rules, TLS, cluster and (from Redis 8 on) unknown names are looked at later.
+Parsing is not enough: ACL rules, TLS, cluster settings and, since Redis 8, unknown names are checked later in startup.
 """
 
 import concurrent.futures
@@ -27,18 +27,29 @@ import tempfile
 import threading
 import time
 
-# What the machine lacks says nothing about a configuration.
-MACHINE = re.compile(
+# These errors are caused by the host, not by the configuration.
+HOST_ERROR = re.compile(
     r"Cannot assign requested address|Permission denied|Name or service not known|"
     r"Address family not supported|Name does not resolve|Temporary failure in name resolution"
 )
-# The log must reach us, and the process must stay ours; all else is as the candidate says.
-OURS = ["--daemonize", "no", "--supervised", "no", "--syslog-enabled", "no", "--logfile", "", "--loglevel", "notice"]
+# Keep the server in the foreground and its log on stdout. All other settings come from the candidate.
+FOREGROUND_OPTIONS = [
+    "--daemonize",
+    "no",
+    "--supervised",
+    "no",
+    "--syslog-enabled",
+    "no",
+    "--logfile",
+    "",
+    "--loglevel",
+    "notice",
+]
 READY = re.compile(r"[Rr]eady to accept connections")
 
 
-def unprivileged():
-    """Arguments of subprocess that run the server as its own user, as far as we may."""
+def get_user_options():
+    """Return the Popen arguments that run the server as `redis` or `nobody` if this process is root."""
     if os.geteuid():
         return {}
     for name in ("redis", "nobody"):
@@ -51,31 +62,31 @@ def unprivileged():
 
 
 class Server:
-    """A redis-server in a folder of its own, gone with all it made at the end of the block."""
+    """A redis-server in a temporary directory. Both are removed at the end of the block."""
 
     def __init__(self, text, files, options=()):
-        self.folder = tempfile.mkdtemp(prefix="oracle-")
-        who = unprivileged()
+        self.directory = tempfile.mkdtemp(prefix="oracle-")
+        run_as = get_user_options()
         for name, content in {**files, "redis.conf": text}.items():
-            with open(os.path.join(self.folder, name), "wb") as file:
-                file.write(content.replace("/ORACLE", self.folder).encode("utf-8", "surrogateescape"))
-        for name in [".", *os.listdir(self.folder)]:
-            os.chown(os.path.join(self.folder, name), who.get("user", -1), who.get("group", -1))
-        self.socket = os.path.join(self.folder, "ping.sock")
+            with open(os.path.join(self.directory, name), "wb") as file:
+                file.write(content.replace("/ORACLE", self.directory).encode("utf-8", "surrogateescape"))
+        for name in [".", *os.listdir(self.directory)]:
+            os.chown(os.path.join(self.directory, name), run_as.get("user", -1), run_as.get("group", -1))
+        self.socket = os.path.join(self.directory, "ping.sock")
         self.process = subprocess.Popen(
             [
                 "redis-server",
-                os.path.join(self.folder, "redis.conf"),
+                os.path.join(self.directory, "redis.conf"),
                 *(self.socket if one == "@SOCKET@" else one for one in options),
             ],
-            cwd=self.folder,
+            cwd=self.directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             start_new_session=True,
-            **who,
+            **run_as,
         )
-        self.said = b""
+        self.output = b""
 
     def __enter__(self):
         return self
@@ -85,23 +96,23 @@ class Server:
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.stdout.close()
         self.process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.directory, ignore_errors=True)
 
-    def fatal(self, seconds=20):
-        """None as soon as the server accepts connections, '' if the machine lacks something; else its last words."""
-        timer = signal_later(self.process, seconds)
+    def wait_for_start(self, seconds=20):
+        """Return None once the server accepts connections, "" if it failed because of the host, or else its error."""
+        timer = kill_after(self.process, seconds)
         try:
             for line in self.process.stdout:
-                self.said += line
+                self.output += line
                 if READY.search(line.decode("utf-8", "replace")):
                     return None
         finally:
             timer.cancel()
-        text = self.said.decode("utf-8", "replace")
-        return "" if MACHINE.search(text) else reason(text)
+        text = self.output.decode("utf-8", "replace")
+        return "" if HOST_ERROR.search(text) else extract_error(text)
 
-    def ask(self, *words, password=None):
-        """One command over the socket, the whole answer parsed."""
+    def call(self, *words, password=None):
+        """Send one command over the Unix socket and return the parsed reply."""
         with socket.socket(socket.AF_UNIX) as link:
             link.settimeout(10)
             link.connect(self.socket)
@@ -109,65 +120,67 @@ class Server:
                 for command in ([("AUTH", password)] if password else []) + [words]:
                     raw = [word.encode("utf-8", "surrogateescape") for word in command]
                     link.sendall(b"*%d\r\n" % len(raw) + b"".join(b"$%d\r\n%s\r\n" % (len(one), one) for one in raw))
-                    reply = answer(stream)
+                    reply = read_reply(stream)
                 return reply
 
 
-def signal_later(process, seconds):
-    """A timer that ends a server which neither starts nor gives up."""
+def kill_after(process, seconds):
+    """Start and return a timer that kills the process after `seconds`."""
     timer = threading.Timer(seconds, process.kill)
     timer.start()
     return timer
 
 
-def answer(stream):
-    """One reply of the server: text, number or list; errors as '-ERR ...'."""
+def read_reply(stream):
+    """Parse one RESP reply into a string, a list or None. Errors are strings that start with "-"."""
     line = stream.readline().rstrip(b"\r\n")
     mark, rest = line[:1], line[1:]
     if mark == b"$":
         return stream.read(int(rest) + 2)[:-2].decode("utf-8", "replace") if int(rest) >= 0 else None
     if mark == b"*":
-        return [answer(stream) for _ in range(int(rest))]
+        return [read_reply(stream) for _ in range(int(rest))]
     return ("-" if mark == b"-" else "") + rest.decode("utf-8", "replace")
 
 
-def reason(text):
-    """The lines of the server's farewell that tell why."""
+def extract_error(text):
+    """Extract the cause of a startup failure from the server's log."""
     fatal = re.search(r"FATAL CONFIG FILE ERROR.*", text, re.S)
     lines = (fatal.group(0) if fatal else text).strip().splitlines()
-    return " / ".join(line for line in lines[-6:])[-600:] or "ended without a word"
+    return " / ".join(line for line in lines[-6:])[-600:] or "exited without output"
 
 
-def judge(candidate, files):
-    """None for a good candidate, else what the server said. A port that is taken just now gets more tries."""
-    for again in range(3):
-        said = verdict(candidate, files)
-        if not said or "Address already in use" not in said:
+def check_candidate(candidate, files):
+    """Return the result of try_candidate, retrying if the port is in use."""
+    for attempt in range(3):
+        error = try_candidate(candidate, files)
+        if not error or "Address already in use" not in error:
             break
-        time.sleep(0.2 * (again + 1))
-    return said
+        time.sleep(0.2 * (attempt + 1))
+    return error
 
 
-def verdict(candidate, files):
-    """None for a good candidate, else what the server said."""
+def try_candidate(candidate, files):
+    """Return None if the server starts with this candidate, or else the error."""
     ping = candidate.get("ping")
     try:
-        with Server(candidate["text"], files, OURS + (["--unixsocket", "@SOCKET@"] if ping else [])) as server:
-            said = server.fatal()
-            if said is None and ping:
-                # That it wants a password or its primary is an answer, too.
-                return None if server.ask("PING") else "no answer to PING"
-            return said or None
+        with Server(
+            candidate["text"], files, FOREGROUND_OPTIONS + (["--unixsocket", "@SOCKET@"] if ping else [])
+        ) as server:
+            startup_error = server.wait_for_start()
+            if startup_error is None and ping:
+                # An error such as NOAUTH or MASTERDOWN also counts as a reply.
+                return None if server.call("PING") else "no reply to PING"
+            return startup_error or None
     except OSError as error:
-        return f"judge: {error}"
+        return f"cannot run the server: {error}"
 
 
-def start(question):
-    """Verdicts in the order of the candidates; progress on standard error."""
-    candidates, done, began = question["candidates"], 0, time.time()
+def check_candidates(request):
+    """Return None or an error for each candidate, in order. Progress is printed to stderr."""
+    candidates, done, began = request["candidates"], 0, time.time()
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         verdicts = []
-        for one in pool.map(lambda one: judge(one, question["files"]), candidates):
+        for one in pool.map(lambda one: check_candidate(one, request["files"]), candidates):
             verdicts.append(one)
             done += 1
             if done % 500 == 0:
@@ -175,40 +188,42 @@ def start(question):
     return verdicts
 
 
-def facts(question):
-    """What the server says about its directives."""
+def collect_facts(request):
+    """Return {version, listed, known, set} for a server with the default configuration."""
     with Server("port 0\n", {}, ["--unixsocket", "@SOCKET@"]) as server:
-        said = server.fatal()
-        if said:
-            raise SystemExit(said)
-        flat = server.ask("CONFIG", "GET", "*")
+        error = server.wait_for_start()
+        if error:
+            raise SystemExit(error)
+        flat = server.call("CONFIG", "GET", "*")
         listed = dict(zip(flat[::2], flat[1::2]))
         known = {}
-        for name in sorted({*question["names"], *listed}):
-            pair = server.ask("CONFIG", "GET", name)
+        for name in sorted({*request["names"], *listed}):
+            pair = server.call("CONFIG", "GET", name)
             if len(pair) == 2:
                 known[name] = pair[1]
-        replies = {name: server.ask("CONFIG", "SET", name, value) for name, value in known.items()}
-        about = server.ask("INFO", "server")
-        found = re.search(r"(valkey)_version:(\S+)", about) or re.search(r"(redis)_version:(\S+)", about)
+        replies = {name: server.call("CONFIG", "SET", name, value) for name, value in known.items()}
+        info = server.call("INFO", "server")
+        found = re.search(r"(valkey)_version:(\S+)", info) or re.search(r"(redis)_version:(\S+)", info)
         version = " ".join(found.groups())
     return {"version": version, "listed": listed, "known": known, "set": replies}
 
 
-def read(question):
-    """What CONFIG GET says of a configuration that is expected to be good."""
-    with Server(question["text"], question["files"], [*OURS, "--unixsocket", "@SOCKET@"]) as server:
-        said = server.fatal()
-        if said:
-            raise SystemExit(said)
-        pairs = {name: server.ask("CONFIG", "GET", name, password=question["password"]) for name in question["names"]}
+def read_settings(request):
+    """Start a server with a valid configuration, and return {name: CONFIG GET value}."""
+    with Server(request["text"], request["files"], [*FOREGROUND_OPTIONS, "--unixsocket", "@SOCKET@"]) as server:
+        error = server.wait_for_start()
+        if error:
+            raise SystemExit(error)
+        pairs = {name: server.call("CONFIG", "GET", name, password=request["password"]) for name in request["names"]}
     return {name: pair[1] if len(pair) == 2 and not str(pair).startswith("-") else pair for name, pair in pairs.items()}
 
 
 def main():
-    """Read the question, write the answer."""
-    question = json.load(sys.stdin)
-    json.dump({"start": start, "facts": facts, "read": read}[question["do"]](question), sys.stdout)
+    """Read the request from stdin and write the result to stdout."""
+    request = json.load(sys.stdin)
+    json.dump(
+        {"start": check_candidates, "facts": collect_facts, "read": read_settings}[request["do"]](request), sys.stdout
+    )
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""Real servers on loopback for the tests: PostgreSQL, Redis with its Sentinels, and the application itself.
+"""Real servers on loopback for the tests: PostgreSQL, Redis, Sentinel and the application.
 
-Each stands in a folder of its own with a free port, and ends with the tests. What is waited for is a condition.
+Each has its own directory and a free port, and is stopped when the tests finish.
 """
 
 import json
@@ -20,13 +20,13 @@ from psycopg import sql
 
 ROOT = Path(__file__).resolve().parents[3]
 CHAT = Path(__file__).resolve().parents[1]
-PATIENCE = 60
+TIMEOUT_SECONDS = 60
 
 
-def wait(condition, what, seconds=PATIENCE):
-    """Return what `condition` returns as soon as that is true; an exception is a no."""
-    until, last = time.monotonic() + seconds, None
-    while time.monotonic() < until:
+def wait(condition, description, seconds=TIMEOUT_SECONDS):
+    """Poll `condition` and return its first true result. Connection and server errors count as false."""
+    deadline, last = time.monotonic() + seconds, None
+    while time.monotonic() < deadline:
         try:
             found = condition()
             if found:
@@ -34,11 +34,11 @@ def wait(condition, what, seconds=PATIENCE):
         except (OSError, redis.RedisError, psycopg.Error, httpx.HTTPError) as error:
             last = error
         time.sleep(0.02)
-    raise AssertionError(f"{what}: not after {seconds} s ({last})")
+    raise AssertionError(f"Timed out after {seconds} s waiting for {description} (last error: {last})")
 
 
 def free_port(addresses=("127.0.0.1",)):
-    """Return a port that is free at all of these addresses."""
+    """Return a port that is free on all of these addresses."""
     while True:
         with socket.socket() as first:
             first.bind((addresses[0], 0))
@@ -52,33 +52,33 @@ def free_port(addresses=("127.0.0.1",)):
             continue
 
 
-class Program:
-    """A process that is started, killed and started again."""
+class Process:
+    """A process that can be started, stopped and restarted."""
 
-    def __init__(self, command, folder, **options):
-        self.command, self.folder, self.options, self.process = command, folder, options, None
+    def __init__(self, command, directory, **options):
+        self.command, self.directory, self.options, self.process = command, directory, options, None
 
     def start(self):
-        with (self.folder / "log").open("ab") as log:
-            self.process = subprocess.Popen(self.command, cwd=self.folder, stdout=log, stderr=log, **self.options)
+        with (self.directory / "log").open("ab") as log:
+            self.process = subprocess.Popen(self.command, cwd=self.directory, stdout=log, stderr=log, **self.options)
         return self
 
     def stop(self, by=signal.SIGTERM):
         if self.process and self.process.poll() is None:
             self.process.send_signal(by)
-            self.process.wait(PATIENCE)
+            self.process.wait(TIMEOUT_SECONDS)
 
     def log(self):
-        return (self.folder / "log").read_text(errors="replace")
+        return (self.directory / "log").read_text(errors="replace")
 
 
-class Redis(Program):
-    """One instance, or with `monitors` the Sentinel of an address."""
+class Redis(Process):
+    """A Redis server, or a Sentinel if `monitors` is the (address, port) of a primary."""
 
-    def __init__(self, folder, address, port, password, primary=None, monitors=None, more=(), **client):
-        folder.mkdir()
+    def __init__(self, directory, address, port, password, primary=None, monitors=None, more=(), **client):
+        directory.mkdir()
         quoted = json.dumps(password)
-        lines = [f"bind {address}", f"port {port}", f"requirepass {quoted}", f"dir {folder}", "protected-mode no"]
+        lines = [f"bind {address}", f"port {port}", f"requirepass {quoted}", f"dir {directory}", "protected-mode no"]
         if monitors:
             lines += [f"sentinel monitor cache {monitors[0]} {monitors[1]} 2", f"sentinel auth-pass cache {quoted}"]
             lines += ["sentinel down-after-milliseconds cache 1000", "sentinel failover-timeout cache 1000"]
@@ -86,9 +86,9 @@ class Redis(Program):
         else:
             lines += [f"masterauth {quoted}", 'save ""', f"replica-announce-ip {address}", "repl-diskless-sync-delay 0"]
             lines += [f"replicaof {primary} {port}"] if primary else []
-        (folder / "redis.conf").write_text("\n".join([*lines, *more]) + "\n", encoding="utf-8")
-        command = [shutil.which("redis-server"), folder / "redis.conf", *(["--sentinel"] if monitors else [])]
-        super().__init__(command, folder)
+        (directory / "redis.conf").write_text("\n".join([*lines, *more]) + "\n", encoding="utf-8")
+        command = [shutil.which("redis-server"), directory / "redis.conf", *(["--sentinel"] if monitors else [])]
+        super().__init__(command, directory)
         self.client = redis.Redis(address, port, password=password, **client)
         self.address, self.port = address, port
 
@@ -98,22 +98,22 @@ class Redis(Program):
         return self
 
     def save(self):
-        """Write a snapshot. It is refused while a replica gets one."""
+        """Write a snapshot. Retry, because SAVE fails while a snapshot for a replica is being written."""
         wait(self.client.save, f"a snapshot of {self.address}")
 
 
-class Postgres(Program):
-    """With the tables of the lab, which belong to the role of the application."""
+class Postgres(Process):
+    """A PostgreSQL server with the chat tables, owned by the application's role."""
 
-    def __init__(self, folder, port, password):
+    def __init__(self, directory, port, password):
         # PostgreSQL refuses to run as root
-        own = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
-        folder.mkdir()
-        if own:
-            shutil.chown(folder, "postgres", "postgres")
+        run_as = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
+        directory.mkdir()
+        if run_as:
+            shutil.chown(directory, "postgres", "postgres")
         programs = max(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name), default=None)
         programs = programs or Path(shutil.which("initdb")).parent
-        quiet = {"cwd": folder, "check": True, "stdout": subprocess.DEVNULL, **own}
+        quiet = {"cwd": directory, "check": True, "stdout": subprocess.DEVNULL, **run_as}
         subprocess.run(
             [programs / "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "-N"], **quiet
         )
@@ -126,10 +126,10 @@ class Postgres(Program):
             "ssl": "on",
             "fsync": "off",
         }
-        words = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
-        super().__init__([programs / "postgres", "-D", "data", *words], folder, **own)
+        arguments = [word for name, value in options.items() for word in ("-c", f"{name}={value}")]
+        super().__init__([programs / "postgres", "-D", "data", *arguments], directory, **run_as)
         self.port, self.password = port, password
-        (folder / "data/pg_hba.conf").write_text(
+        (directory / "data/pg_hba.conf").write_text(
             "hostssl chat chat_app all scram-sha-256\nhost all postgres all trust\n"
         )
         self.start()
@@ -140,8 +140,8 @@ class Postgres(Program):
             connection.execute((ROOT / "inventories/lab/chat.sql").read_text(encoding="utf-8"))
 
     def connect(self):
-        own = {"user": "chat_app", "password": self.password, "dbname": "chat"}
-        return psycopg.connect(host="127.0.0.1", port=self.port, **own, autocommit=True)
+        credentials = {"user": "chat_app", "password": self.password, "dbname": "chat"}
+        return psycopg.connect(host="127.0.0.1", port=self.port, **credentials, autocommit=True)
 
     def start(self):
         super().start()
@@ -149,12 +149,12 @@ class Postgres(Program):
         return self
 
 
-class Application(Program):
-    """Started as docs/application.md has it, in the folder of an .env."""
+class Application(Process):
+    """The application, started as described in docs/application.md, with `env` as its `.env` file."""
 
-    def __init__(self, folder, env):
-        folder.mkdir()
-        (folder / ".env").write_text(env, encoding="utf-8")
+    def __init__(self, directory, env):
+        directory.mkdir()
+        (directory / ".env").write_text(env, encoding="utf-8")
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         program = Path(sys.executable).with_name("uvicorn")
@@ -171,7 +171,7 @@ class Application(Program):
             "--timeout-graceful-shutdown",
             "1",
         ]
-        super().__init__(command, folder, env={"PATH": os.environ["PATH"]})
+        super().__init__(command, directory, env={"PATH": os.environ["PATH"]})
 
     def start(self):
         super().start()

@@ -1,4 +1,4 @@
-"""What is wrong is refused with the status that says so, and the answer tells nothing else."""
+"""Invalid requests get the correct HTTP status, and responses leak no information."""
 
 import asyncio
 
@@ -8,14 +8,16 @@ from people import Person, client_of
 
 
 @pytest.fixture(scope="module")
-def world(url):
-    """Three users, of whom the other two have a conversation."""
+def users(url):
+    """Create three users and two messages. Return (IDs for path templates, the first user's headers)."""
 
     async def main():
         async with client_of(url) as client:
             me, one, other = [await Person.register(client) for _each in range(3)]
-            theirs = await one.ask("POST", f"{one.with_(other)}/messages", json={"body": "a secret of two"})
-            mine = await me.ask("POST", f"{me.with_(one)}/messages", json={"body": "mine"})
+            theirs = await one.request(
+                "POST", f"{one.conversation_path(other)}/messages", json={"body": "a secret of two"}
+            )
+            mine = await me.request("POST", f"{me.conversation_path(one)}/messages", json={"body": "mine"})
             names = {"me": me.id, "one": one.id, "other": other.id}
             return {**names, "theirs": theirs["message_id"], "mine": mine["message_id"]}, me.headers
 
@@ -33,7 +35,7 @@ HUGE = 2**63
         ("POST", "/conversations/{one}/{other}/messages", {"json": {"body": "x"}}, 403),
         ("DELETE", "/conversations/{one}/{other}/messages/{theirs}", {}, 403),
         ("POST", "/conversations/{one}/{other}/read", {}, 403),
-        # whether they have one or not
+        # The status is the same if the conversation does not exist.
         ("GET", f"/conversations/{HUGE - 1}/{HUGE - 2}/messages", {}, 403),
         ("PATCH", MINE + "/{theirs}", {"json": {"body": "x"}}, 404),
         ("DELETE", MINE + "/{theirs}", {}, 404),
@@ -61,36 +63,35 @@ HUGE = 2**63
         ("GET", "/unread-count", {"headers": {"Authorization": "Basic x"}}, 401),
     ],
 )
-def test_wrong_input(method, path, options, status, url, world):
-    names, headers = world
+def test_rejects_invalid_request(method, path, options, status, url, users):
+    names, headers = users
     headers = {**headers, **options.pop("headers", {})}
     answer = httpx.request(method, url + path.format(**names), headers=headers, verify=False, **options)
     assert answer.status_code == status, answer.text
     assert len(answer.text) < 400 and "secret" not in answer.text and "Traceback" not in answer.text
 
 
-def test_a_name_is_taken_once(url):
+def test_concurrent_registrations_create_one_user(url):
     async def main():
         async with client_of(url) as client:
             person = {"username": "one-of-many", "email": "many@example.org"}
-            # who asks before finds nobody, and finds them after
-            somebody = await Person.register(client)
-            paths = [("/users", {"username": "one-of-many"}), (f"/users/{somebody.id + 1}", {})]
+            # A cached "not found" must be invalidated by the registration.
+            user = await Person.register(client)
+            paths = [("/users", {"username": "one-of-many"}), (f"/users/{user.id + 1}", {})]
             for path, params in paths:
-                assert (await client.get(path, params=params, headers=somebody.headers)).status_code == 404
+                assert (await client.get(path, params=params, headers=user.headers)).status_code == 404
             answers = await asyncio.gather(*[client.post("/users", json=person) for _each in range(8)])
             assert sorted(answer.status_code for answer in answers) == [201] + [409] * 7
-            assert await somebody.ask("GET", "/users", params=paths[0][1])
+            assert await user.request("GET", "/users", params=paths[0][1])
 
     asyncio.run(main())
 
 
-def test_no_secret_is_told(url, env, folder):
-    """Neither to who asks nor to the log."""
+def test_responses_and_log_contain_no_secrets(url, env, directory):
 
     async def main():
         async with client_of(url) as client:
             return "".join([(await client.get(path)).text for path in ("/health", "/cache/stats", "/openapi.json")])
 
-    found = asyncio.run(main()) + (folder / "application/log").read_text()
+    found = asyncio.run(main()) + (directory / "application/log").read_text()
     assert "ok" in found and not [word for word in ("$ecret", "ecret%3A", "sixteen letters") if word in found]

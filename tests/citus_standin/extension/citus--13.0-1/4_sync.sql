@@ -1,6 +1,6 @@
--- Metadata and roles on every node.
+-- Propagation of metadata and roles to all nodes.
 
--- All that a node of a group has to know. Tables go by name and columns, as their numbers differ from node to node.
+-- Return the metadata for a node of the given group. Tables are identified by name, because OIDs differ between nodes.
 CREATE FUNCTION citus_internal.metadata(target_group int) RETURNS jsonb LANGUAGE sql SET search_path = pg_catalog AS $$
     SELECT jsonb_build_object(
         'group', target_group,
@@ -34,8 +34,8 @@ BEGIN
     END LOOP;
 END $$;
 
--- Take over what the coordinator knows: the rows, and an empty table for each one there that this node has not.
-CREATE FUNCTION citus_internal.accept_metadata(told jsonb) RETURNS void LANGUAGE plpgsql
+-- Replace this node's metadata with the coordinator's, and create an empty copy of each missing table.
+CREATE FUNCTION citus_internal.accept_metadata(payload jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
     item jsonb;
@@ -48,16 +48,16 @@ BEGIN
                               nodecluster, metadatasynced, shouldhaveshards)
     SELECT nodeid, groupid, nodename, nodeport, noderack, hasmetadata, isactive, noderole, nodecluster,
            metadatasynced, shouldhaveshards
-    FROM jsonb_populate_recordset(NULL::pg_dist_node, told -> 'nodes');
-    UPDATE pg_dist_local_group SET groupid = (told ->> 'group')::int;
+    FROM jsonb_populate_recordset(NULL::pg_dist_node, payload -> 'nodes');
+    UPDATE pg_dist_local_group SET groupid = (payload ->> 'group')::int;
     FOR old IN SELECT logicalrelid FROM pg_dist_partition JOIN pg_class ON pg_class.oid = logicalrelid LOOP
-        IF NOT EXISTS (SELECT FROM jsonb_array_elements(told -> 'tables') t
+        IF NOT EXISTS (SELECT FROM jsonb_array_elements(payload -> 'tables') t
                        WHERE to_regclass(format('%I.%I', t ->> 'schema', t ->> 'name')) = old) THEN
             EXECUTE format('DROP TABLE %s CASCADE', old);
         END IF;
     END LOOP;
     DELETE FROM pg_dist_partition;
-    FOR item IN SELECT * FROM jsonb_array_elements(told -> 'tables') LOOP
+    FOR item IN SELECT * FROM jsonb_array_elements(payload -> 'tables') LOOP
         place := format('%I.%I', item ->> 'schema', item ->> 'name');
         EXECUTE format('CREATE SCHEMA IF NOT EXISTS %I', item ->> 'schema');
         EXECUTE format('CREATE TABLE IF NOT EXISTS %s (%s)', place, item ->> 'columns');
@@ -67,14 +67,14 @@ BEGIN
         names := names || jsonb_build_object(item ->> 'logicalrelid', place);
     END LOOP;
     DELETE FROM pg_dist_colocation;
-    INSERT INTO pg_dist_colocation SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_colocation, told -> 'colocation');
+    INSERT INTO pg_dist_colocation SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_colocation, payload -> 'colocation');
     DELETE FROM pg_dist_placement;
-    INSERT INTO pg_dist_placement SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_placement, told -> 'placements');
+    INSERT INTO pg_dist_placement SELECT * FROM jsonb_populate_recordset(NULL::pg_dist_placement, payload -> 'placements');
     DELETE FROM pg_dist_shard;
     INSERT INTO pg_dist_shard
     SELECT (names ->> (s ->> 'logicalrelid'))::regclass, (s ->> 'shardid')::bigint, (s ->> 'shardstorage')::"char",
         s ->> 'shardminvalue', s ->> 'shardmaxvalue'
-    FROM jsonb_array_elements(told -> 'shards') s;
+    FROM jsonb_array_elements(payload -> 'shards') s;
     PERFORM citus_internal.place_shards();
 END $$;
 
@@ -91,7 +91,7 @@ SET search_path = pg_catalog AS $$
     WHERE citus_internal.local_group() = 0 AND groupid <> 0 AND isactive AND noderole = 'primary' ORDER BY nodeid
 $$;
 
--- After citus_update_node the others learn of it in the background; until then nothing else may change.
+-- citus_update_node syncs the other nodes in the background. Metadata changes are rejected until it has finished.
 CREATE FUNCTION citus_internal.check_synced() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
     behind pg_dist_node := (SELECT n FROM citus_internal.other_nodes() n WHERE NOT metadatasynced LIMIT 1);
@@ -129,19 +129,19 @@ CREATE FUNCTION citus_internal.roles() RETURNS jsonb LANGUAGE sql SET search_pat
             FROM pg_auth_members a JOIN pg_authid g ON g.oid = a.roleid JOIN pg_authid m ON m.oid = a.member
             WHERE m.oid >= 16384))
     FROM pg_authid r LEFT JOIN pg_db_role_setting s ON s.setrole = r.oid AND s.setdatabase = 0
-    -- those that initdb made are on every node
+    -- Built-in roles already exist on every node.
     WHERE r.oid >= 16384
 $$;
 REVOKE EXECUTE ON FUNCTION citus_internal.roles() FROM PUBLIC;
 
-CREATE FUNCTION citus_internal.accept_roles(told jsonb) RETURNS void LANGUAGE plpgsql
+CREATE FUNCTION citus_internal.accept_roles(payload jsonb) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
     item jsonb;
     setting text;
     grants text;
 BEGIN
-    FOR item IN SELECT * FROM jsonb_array_elements(told -> 'roles') LOOP
+    FOR item IN SELECT * FROM jsonb_array_elements(payload -> 'roles') LOOP
         IF to_regrole(quote_ident(item ->> 'name')) IS NULL THEN
             EXECUTE format('CREATE ROLE %I %s', item ->> 'name', item ->> 'options');
         ELSE
@@ -154,7 +154,7 @@ BEGIN
                            substr(setting, strpos(setting, '=') + 1));
         END LOOP;
     END LOOP;
-    FOR grants IN SELECT * FROM jsonb_array_elements_text(told -> 'members') LOOP
+    FOR grants IN SELECT * FROM jsonb_array_elements_text(payload -> 'members') LOOP
         EXECUTE grants;
     END LOOP;
 END $$;
@@ -165,7 +165,7 @@ SECURITY DEFINER SET search_path = pg_catalog AS $$
         format('SELECT citus_internal.accept_roles(%L)', citus_internal.roles()), citus_internal.owner())
 $$;
 
--- The library calls these two after a statement on roles.
+-- The library calls the next two functions after statements that change roles.
 CREATE FUNCTION citus_internal.sync_roles() RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
     IF current_setting('citus.enable_ddl_propagation')::boolean THEN

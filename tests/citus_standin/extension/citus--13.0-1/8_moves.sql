@@ -1,4 +1,4 @@
--- Moves of shards.
+-- Shard moves and rebalancing.
 
 CREATE FUNCTION pg_catalog.citus_shard_cost_1(shardid bigint) RETURNS float4 LANGUAGE sql IMMUTABLE AS $$ SELECT 1.0::float4 $$;
 CREATE FUNCTION pg_catalog.citus_shard_cost_by_disk_size(bigint) RETURNS float4 LANGUAGE sql IMMUTABLE
@@ -81,7 +81,7 @@ BEGIN
         RAISE EXCEPTION 'logical decoding requires wal_level >= logical'
             USING ERRCODE = 'object_not_in_prerequisite_state';
     END IF;
-    -- the target subscribes to the source
+    -- Simulate the target's subscription to the source.
     PERFORM citus_internal.remote(target.nodename, target.nodeport,
         format('SELECT citus_internal.reach_source(%L, %s)', source.nodename, source.nodeport), citus_internal.owner());
     PERFORM pg_sleep(0.2 + random() * 0.3);
@@ -99,8 +99,8 @@ CREATE FUNCTION pg_catalog.citus_move_shard_placement(
     shard_id bigint, source_node_name text, source_node_port int, target_node_name text, target_node_port int,
     shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto'
 ) RETURNS void LANGUAGE sql AS $$
-    SELECT citus_move_shard_placement(shard_id, (citus_internal.the_node(source_node_name, source_node_port)).nodeid,
-        (citus_internal.the_node(target_node_name, target_node_port)).nodeid, shard_transfer_mode)
+    SELECT citus_move_shard_placement(shard_id, (citus_internal.get_node(source_node_name, source_node_port)).nodeid,
+        (citus_internal.get_node(target_node_name, target_node_port)).nodeid, shard_transfer_mode)
 $$;
 
 CREATE FUNCTION pg_catalog.replicate_reference_tables(shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto')
@@ -114,7 +114,7 @@ BEGIN
     PERFORM citus_internal.sync();
 END $$;
 
--- The moves of one shard each of a group of tables: off the nodes that should have none, then to an even spread.
+-- Plan the moves for each colocation group: first drain nodes with shouldhaveshards = false, then balance shard counts.
 CREATE FUNCTION citus_internal.moves(
     drain_only boolean, OUT relation regclass, OUT shardid bigint, OUT source_group int, OUT target_group int
 ) RETURNS SETOF record LANGUAGE plpgsql SET search_path = pg_catalog AS $$
@@ -171,15 +171,15 @@ CREATE FUNCTION pg_catalog.get_rebalance_table_shards_plan(
         JOIN pg_dist_node t ON t.groupid = m.target_group AND t.noderole = 'primary'
         JOIN pg_dist_shard own ON own.shardid = m.shardid
         JOIN pg_dist_partition p ON p.logicalrelid = own.logicalrelid
-        -- a shard takes along those of the same range
+        -- Colocated shards move together.
         JOIN pg_dist_partition c ON c.colocationid = p.colocationid
         JOIN pg_dist_shard d ON d.logicalrelid = c.logicalrelid AND d.shardminvalue = own.shardminvalue
-    WHERE citus_internal.check_versions() AND citus_internal.check_room() AND m.shardid <> ALL (excluded_shard_list)
+    WHERE citus_internal.check_versions() AND citus_internal.check_shard_nodes() AND m.shardid <> ALL (excluded_shard_list)
         AND (relation IS NULL OR d.logicalrelid = relation)
     LIMIT max_shard_moves
 $$;
 
-CREATE FUNCTION citus_internal.check_room() RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+CREATE FUNCTION citus_internal.check_shard_nodes() RETURNS boolean LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 BEGIN
     IF NOT EXISTS (SELECT FROM pg_dist_node n WHERE n.isactive AND n.shouldhaveshards AND n.noderole = 'primary') THEN
         RAISE EXCEPTION 'Shard replication factor (1) cannot be greater than number of nodes with should_have_shards=true (0).'
@@ -189,7 +189,7 @@ BEGIN
 END $$;
 
 CREATE FUNCTION citus_internal.move_commands(
-    drain_only boolean, mode citus.shard_transfer_mode, OUT command text, OUT nodes int[], OUT told text
+    drain_only boolean, mode citus.shard_transfer_mode, OUT command text, OUT nodes int[], OUT progress_message text
 ) RETURNS SETOF record LANGUAGE sql SET search_path = pg_catalog AS $$
     SELECT format('SELECT pg_catalog.citus_move_shard_placement(%s,%s,%s,%L)', m.shardid, s.nodeid, t.nodeid, mode),
         ARRAY[s.nodeid, t.nodeid],
@@ -213,8 +213,8 @@ BEGIN
     END IF;
 END $$;
 
--- Each move is a transaction of its own, so what was moved before an error stays moved. And the node is marked before
--- anything is checked: one whose drain failed gets no shards any more.
+-- Each move commits separately, so completed moves survive an error. The node is marked before any check, so it takes
+-- no new shards even if the drain fails.
 CREATE FUNCTION pg_catalog.citus_drain_node(
     nodename text, nodeport int, shard_transfer_mode citus.shard_transfer_mode DEFAULT 'auto',
     rebalance_strategy name DEFAULT NULL
@@ -228,7 +228,7 @@ BEGIN
                                        nodename, nodeport), citus_internal.owner());
     PERFORM citus_internal.check_no_rebalance();
     IF EXISTS (SELECT FROM pg_dist_partition WHERE partmethod = 'h') THEN
-        PERFORM citus_internal.check_room();
+        PERFORM citus_internal.check_shard_nodes();
     END IF;
     PERFORM citus_internal.run_moves(true, shard_transfer_mode);
 END $$;
@@ -242,7 +242,7 @@ BEGIN
         IF mode = 'auto' THEN
             PERFORM citus_internal.check_replica_identity(NULL);
         END IF;
-        RAISE NOTICE '%', move.told;
+        RAISE NOTICE '%', move.progress_message;
         PERFORM citus_internal.self(move.command, citus_internal.owner());
     END LOOP;
 END $$;
