@@ -3,7 +3,7 @@ fires:
     redis1:
       machine:
         clock:
-          # 2100-01-01, by the clock of a host
+          # The host's clock is at 2100-01-01.
           now: 4102444800.0
     redis2:
       machine:

@@ -10,7 +10,7 @@ fires:
     message: [redis1]
     evidence: [3.5 s]
     fix: timedatectl set-ntp true || apt-get install systemd-timesyncd
-# the exchange itself takes a second, so this difference is not proven
+# The measurement takes a second, so this difference is within its uncertainty.
 quiet:
   have:
     redis2:

@@ -9,7 +9,7 @@ fires:
     - redis1 clock-unsynchronized
   finding:
     fix: timedatectl set-ntp true || apt-get install systemd-timesyncd
-# a container has the clock of its machine
+# A container uses the clock of its host.
 quiet:
   have:
     redis1:

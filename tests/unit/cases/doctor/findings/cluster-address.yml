@@ -20,7 +20,7 @@ fires:
     evidence: [203.0.113.5 6379, 192.0.2.22 6379]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
-  # one of them has not heard of it yet
+  # Only one node has an outdated address.
   have:
     feed1:
       redis:

@@ -1,4 +1,4 @@
-# It reaches the others, who hear of it by that, and for whom it is not failed.
+# feed3 can still open connections to the other nodes, so they do not mark it as failed.
 fires:
   have:
     feed2:
@@ -19,7 +19,7 @@ fires:
     evidence: [[feed2, feed4]]
     fix: nc -vz 192.0.2.23 16379
 quiet:
-  # a ping has just been sent
+  # The ping was sent only a moment ago.
   have:
     feed2:
       redis:

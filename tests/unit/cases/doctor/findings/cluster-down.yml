@@ -11,7 +11,7 @@ fires:
     evidence: [[feed1, feed2, feed4, feed5, feed6]]
     fix: redis-cli cluster info
 quiet:
-  # it has to have all slots, and lacks one
+  # Full coverage is required and one slot is unserved, which is reported instead.
   have:
     feed2:
       redis:

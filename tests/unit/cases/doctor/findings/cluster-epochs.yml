@@ -13,7 +13,7 @@ fires:
     evidence: [2]
     fix: redis-cli cluster bumpepoch
 quiet:
-  # a replica has the epoch of its primary
+  # A replica has the epoch of its primary.
   have:
     feed6:
       redis:

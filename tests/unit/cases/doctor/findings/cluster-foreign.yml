@@ -26,7 +26,7 @@ fires:
     message: [CLUSTER_JOINING_NODE_HAS_KEYS, feed6, 5, feed, FLUSHALL]
     fix: redis-cli -p 6380 cluster nodes
 quiet:
-  # as many as its primary
+  # A replica that belongs to the cluster has the keys of its primary.
   have:
     feed6:
       redis:

@@ -1,4 +1,4 @@
-# A replica has taken over, and stands on the machine of another primary.
+# A promoted replica runs on the same machine as another primary.
 fires:
   have:
     feed2:
@@ -24,7 +24,7 @@ fires:
     evidence: [192.0.2.21]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
-  # feed6, on the machine of feed3, which is a replica now
+  # All three replicas were promoted, so each machine still has one primary.
   have:
     feed1:
       redis:

@@ -22,7 +22,7 @@ fires:
       for node in 192.0.2.21:6379 192.0.2.22:6379 192.0.2.23:6379 192.0.2.21:6380 192.0.2.22:6380 192.0.2.23:6380;
       do redis-cli -u redis://$node cluster forget id-former; done
 quiet:
-  # it leaves in this run
+  # The node is declared as leaving.
   want:
     deployments:
       feed:

@@ -18,7 +18,7 @@ fires:
     message: [feed1]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
-  # each has changed its primary for that of another machine
+  # Each replica now follows a different primary, but still one on another machine.
   have:
     feed4:
       redis:

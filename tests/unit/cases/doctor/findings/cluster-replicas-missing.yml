@@ -26,6 +26,6 @@ fires:
     evidence: [[5461, 0-5460]]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
-  # it was not asked
+  # The replica was not queried.
   have:
     feed6: gone

@@ -11,7 +11,7 @@ fires:
     evidence: [[feed1, 5000], [feed3, '15000']]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
-  # a setting of its own
+  # This setting may differ between nodes.
   have:
     feed3:
       redis:

@@ -1,4 +1,4 @@
-# Somebody took a slot away; others still take feed2 for its owner.
+# A slot was removed from feed2, but the other nodes still list feed2 as its owner.
 fires:
   have:
     feed2:

@@ -20,7 +20,7 @@ fires:
     evidence: [[id-stranger, 192.0.2.99 6379], [1, 12000]]
     fix: redis-cli cluster nodes
 quiet:
-  # it has begun to join, and nobody has let it in
+  # The node is still in the handshake and is not a member.
   have:
     feed2:
       redis:

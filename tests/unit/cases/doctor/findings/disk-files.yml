@@ -11,7 +11,7 @@ fires:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis, 10, 1000000]
     fix: du -xh --max-depth=1 /var/lib/redis | sort -h | tail
-# a file system that counts no files
+# This file system does not report inode counts.
 quiet:
   have:
     redis1:

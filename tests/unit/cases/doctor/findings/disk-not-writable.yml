@@ -9,7 +9,7 @@ fires:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
-# a cache that keeps nothing on disk
+# Persistence is disabled.
 quiet:
   have:
     redis1:

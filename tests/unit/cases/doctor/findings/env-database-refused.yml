@@ -11,7 +11,7 @@ fires:
     message: [192.0.2.15 5432, DATABASE_URL]
     evidence: [password authentication failed for user "chat_app"]
     fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
-# an inventory without Citus
+# The inventory has no Citus cluster.
 quiet:
   have:
     watch1:

@@ -13,7 +13,7 @@ fires:
     message: [192.0.2.15 5432]
     evidence: [Connection refused]
     fix: nc -vz 192.0.2.15 5432
-# PostgreSQL is stopped, which is the finding
+# PostgreSQL is stopped, which is reported instead.
 quiet:
   have:
     watch1:

@@ -15,7 +15,7 @@ fires:
     message: [192.0.2.11 6379]
     evidence: [Connection refused]
     fix: nc -vz 192.0.2.11 6379
-# the server is stopped, which is the finding
+# The server is stopped, which is reported instead.
 quiet:
   have:
     watch1:

@@ -15,7 +15,7 @@ fires:
     message: ['192.0.2.13:26379']
     evidence: [['192.0.2.13:26379', timed out]]
     fix: nc -vz 192.0.2.13 26379
-# it is stopped, which is the finding
+# The Sentinel is stopped, which is reported instead.
 quiet:
   have:
     watch1:

@@ -17,7 +17,7 @@ fires:
   finding:
     evidence: [[40.0 %, 10000], 0, 50000, [12, UNLINK]]
     fix: redis-cli info stats | grep -E '^(expired_keys|keyspace)'
-# too few lookups to say anything
+# There are too few lookups for a meaningful hit rate.
 quiet:
   have:
     redis1:

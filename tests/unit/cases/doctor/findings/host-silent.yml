@@ -12,7 +12,7 @@ fires:
   finding:
     evidence: [Timed out after 45 seconds.]
     fix: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3
-# a host outside --limit was not asked
+# A host outside --limit is not queried.
 quiet:
   have:
     redis3: gone

@@ -12,7 +12,7 @@ fires:
   finding:
     evidence: ['Failed to connect to the host via ssh: No route to host']
     fix: ansible -i inventories/staging redis3 -m ansible.builtin.ping
-# one that answers and tells nothing is host-silent
+# A reachable host that returns no data is reported as host-silent.
 quiet:
   have:
     redis3:

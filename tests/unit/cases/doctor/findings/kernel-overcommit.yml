@@ -9,7 +9,7 @@ fires:
   finding:
     message: [vm.overcommit_memory, 0]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
-# a host without Redis needs none of it
+# The setting only matters on hosts with Redis.
 quiet:
   have:
     watch1:

@@ -13,7 +13,7 @@ fires:
   finding:
     evidence: [[mem_fragmentation_ratio, '3.1'], [used_memory, 64.0 MiB], [used_memory_rss, 200.0 MiB]]
     fix: redis-cli memory purge
-# a small server always has a high ratio
+# A small dataset always has a high fragmentation ratio.
 quiet:
   have:
     redis1:

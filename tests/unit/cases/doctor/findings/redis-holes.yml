@@ -15,5 +15,5 @@ quiet:
   have:
     redis2:
       redis:
-        # its distribution says nothing of what it has closed
+        # The package has no information about fixed vulnerabilities.
         package: {version: '5:7.0.15-1~deb12u9', offered: '', closed: null}

@@ -27,7 +27,7 @@ fires:
     message: [6379]
     evidence: [[nc, 7]]
     fix: ss --listening --tcp --numeric --processes 'sport = :6379'
-# ss does not always know the process
+# ss cannot always identify the process.
 quiet:
   have:
     redis2:

@@ -9,7 +9,7 @@ fires:
   finding:
     message: [protected-mode]
     fix: redis-cli config set protected-mode yes
-# CONFIG may be renamed
+# CONFIG may be renamed, so the value is unknown.
 quiet:
   have:
     redis1:

@@ -12,5 +12,5 @@ quiet:
   have:
     redis2:
       redis:
-        # it is held, or pinned to what it has
+        # The package is held or pinned to the installed version.
         package: {version: '5:8.0.2-3+deb13u3', offered: '5:8.0.2-3+deb13u3', security: true, closed: null}

@@ -14,7 +14,7 @@ fires:
     message: [redis1]
     evidence: [192.0.2.11 6379, 4 min]
     fix: tail --lines 30 /var/log/redis/redis-server.log
-# the primary is stopped, which is the finding
+# The primary is stopped, which is reported instead.
 quiet:
   have:
     redis3:

@@ -32,7 +32,7 @@ fires:
     message: [cache]
     evidence: [[redis1, replica], [redis2, replica], [redis3, replica]]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
-# after a failover
+# redis2 is the primary after a failover.
 quiet:
   have:
     redis1:

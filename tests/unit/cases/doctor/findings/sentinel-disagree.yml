@@ -11,7 +11,7 @@ fires:
     message: [cache]
     evidence: [[redis1, redis1], [redis2, redis1], [redis3, redis2]]
     fix: redis-cli -p 26379 sentinel get-master-addr-by-name cache
-# a failover is on its way
+# A failover is in progress.
 quiet:
   have:
     redis3:

@@ -9,7 +9,7 @@ fires:
   finding:
     message: [cache]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
-# what else it watches is no harm
+# Additional monitors are harmless.
 quiet:
   have:
     redis2:

@@ -20,7 +20,7 @@ fires:
     message: [redis_sentinel_password]
     evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/sentinel.conf]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
-# the server takes the password; that its file has another one is drift
+# The Sentinel accepts the password. A different password in its file is configuration drift.
 quiet:
   have:
     redis2:

@@ -25,7 +25,7 @@ fires:
     message: [26379]
     evidence: [[nc, 7]]
     fix: ss --listening --tcp --numeric --processes 'sport = :26379'
-# ss does not always know the process
+# ss cannot always identify the process.
 quiet:
   have:
     redis2:

@@ -22,7 +22,7 @@ fires:
     message: [cache, redis1]
     evidence: [[o_down, s_down]]
     fix: redis-cli -p 26379 sentinel master cache
-# it is stopped, which is the finding
+# The primary is stopped, which is reported instead.
 quiet:
   have:
     redis1:

@@ -14,7 +14,7 @@ fires:
     message: [redis3]
     evidence: [s_down]
     fix: redis-cli -p 26379 sentinel replicas cache
-# it is stopped, which is the finding
+# The replica is stopped, which is reported instead.
 quiet:
   have:
     redis1:

@@ -1,3 +1,0 @@
-# as Redis 6.0 has it
-instance: {maxclients: null, clients_memory: null, fork_usec: null, fragmentation: null, used_memory: 70000000, maxmemory: 100000000}
-advice: []

@@ -1,5 +1,0 @@
-# the superuser would get the application's password, and `all` is a word of pg_hba.conf
-hosts: {c: {says: {citus_role: postgres, citus_database: all}}}
-errors:
-  - [CITUS_NAME_RESERVED, citus_role, postgres, '[c]']
-  - [CITUS_NAME_RESERVED, citus_database, all, '[c]']

@@ -1,3 +1,0 @@
-# it may stay in the inventory while packages come from elsewhere
-common: {postgresql_package_source: pgdg, postgresql_apt_repository: {uri: 'http://x'}}
-hosts: {c: }

@@ -1,6 +1,0 @@
-# PostgreSQL knows its own names and refuses others; of the settings of Citus it takes any
-hosts: {c: {says: {citus_config: {citus.shard_cuont: 8, columnar.compresion: zstd, citus.zzz: 1, wrok_mem: 4MB, pg_stat_statements.max: 10}}}}
-errors:
-  - [CITUS_SETTING_UNKNOWN, citus.shard_cuont, citus_config, citus.shard_count, '[c]']
-  - [CITUS_SETTING_UNKNOWN, columnar.compresion, citus_config, columnar.compression, '[c]']
-  - [CITUS_SETTING_UNKNOWN, citus.zzz, citus_config, '[c]']

@@ -1,0 +1,7 @@
+# Check mode does not create the database of a new host.
+want: {check: true}
+have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
+steps:
+  - [CITUS_NODE_ADD, w3]
+notes:
+  - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]

@@ -1,8 +1,0 @@
-# one that is to hold none is not idle, and neither is one that is not a node yet
-want: {nodes: {w1: {shards: false}}}
-have:
-  nodes: {w1: {takes: false}}
-  shards: {w1: {count: 0, bytes: 0}, w2: {count: 0, bytes: 0}}
-steps: []
-notes:
-  - [CITUS_NODE_HAS_NO_SHARDS, w2]

@@ -1,4 +1,0 @@
-# the series of an upgrade: nodes change one after the other
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w2: {extension: 13.1-1}}}
-steps:
-  - [CITUS_NODE_ADD, w3]

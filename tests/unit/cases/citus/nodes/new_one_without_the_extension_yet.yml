@@ -1,7 +1,0 @@
-# a check run, in which the database of a new host is not made
-want: {check: true}
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
-steps:
-  - [CITUS_NODE_ADD, w3]
-notes:
-  - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]

@@ -1,7 +1,0 @@
-# a node that holds shards again has none yet
-want: {rebalance: true}
-have: {nodes: {w2: {takes: false}}}
-steps:
-  - [CITUS_NODE_ALLOW_SHARDS, w2]
-  - CITUS_REBALANCE_START
-  - CITUS_MOVE_WAIT

@@ -1,6 +1,0 @@
-# a newer point was made meanwhile, by a node that was still up
-have: {journals: {db1: {state: fetched, point: noon}, db2: {state: closed, point: noon}}}
-steps:
-  db1: noon by early of db1 as group 0
-  db2: noon by early of db2 as group 1
-  db3: noon by early of db3 as group 2

@@ -1,6 +1,0 @@
-# a backup of one node is not there any more, or not yet
-have: {backups: {db2: {late: gone}}}
-steps:
-  db1: evening by late of db1 as group 0
-  db2: evening by early of db2 as group 1
-  db3: evening by late of db3 as group 2

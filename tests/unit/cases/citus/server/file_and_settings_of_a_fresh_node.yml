@@ -1,6 +1,0 @@
-# a server that does not run has nothing to be restarted for
-want: {restart: true, files: [{path: /etc/postgresql/15/citus/pg_hba.conf, content: x, owner: postgres, group: postgres, mode: '0640', absent: true}]}
-have: {running: null, versions: {postgresql: ['15.19', '15.20']}, meant: {max_connections: '200'}}
-steps:
-  - [FILE_REMOVE, /etc/postgresql/15/citus/pg_hba.conf]
-  - [UNIT_START, 15/citus]

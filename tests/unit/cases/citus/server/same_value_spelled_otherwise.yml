@@ -1,6 +1,0 @@
-# 8192kB is what runs, so the file changes and nothing restarts
-want: {settings: {shared_buffers: 8192kB}, conf: {content: y}, restart: true}
-have: {meant: {shared_buffers: '1024'}}
-steps:
-  - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
-  - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,5 +1,0 @@
-# one that is started by hand and does not run, and one of another port
-citus:
-  a:
-    says: {citus_address: 10.0.0.1, postgresql_version: '15'}
-    found: {clusters: [{name: 15/old, start: manual}, {name: 15/else, port: 5433}]}

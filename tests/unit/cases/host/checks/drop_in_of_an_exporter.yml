@@ -1,9 +1,0 @@
-# the line itself is not shown: a password may be in it
-watched:
-  a:
-    fallback: 10.0.0.1
-    found:
-      overrides:
-        prometheus-node-exporter.service: {ExecStart: [{path: /etc/o.conf, value: /usr/bin/x -redis.password geheim}]}
-errors:
-  - [UNIT_EXECSTART_OVERRIDDEN, /etc/o.conf, a, ExecStart, prometheus-node-exporter.service]

@@ -1,5 +1,0 @@
-# nobody else has to reach it
-redis:
-  a:
-    says: {redis_mode: replication, redis_address: a.net, redis_bind: [127.0.0.1]}
-    found: {own: [10.0.0.1], names: {a.net: {addresses: [127.0.1.1]}}}

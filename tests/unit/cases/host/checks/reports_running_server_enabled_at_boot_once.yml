@@ -1,0 +1,16 @@
+# A running server is reported for its port or directory, and not again as a conflict at boot.
+redis:
+  a:
+    found:
+      listeners: [{process: {unit: redis.service, program: /opt/redis-server}}]
+      at_boot: [{unit: redis.service, program: /opt/redis-server, conf: /etc/6379.conf, port: 6379, addresses: ['*'], folder: ''}]
+  b:
+    found:
+      servers: [{unit: redis.service, program: /opt/redis-server, folder: /var/lib/redis}]
+      at_boot: [{unit: redis.service, program: /opt/redis-server, conf: /etc/6379.conf, port: 6379, addresses: ['*'], folder: ''}]
+  c:
+    found:
+      at_boot: [{unit: redis.service, program: /opt/redis-server, conf: /etc/6400.conf, port: 6400, addresses: ['*'], folder: /srv}]
+errors:
+  - [HOST_PORT_IN_USE, redis_port, 6379, a, redis.service, /opt/redis-server, systemctl disable --now redis.service]
+  - [HOST_DIRECTORY_IN_USE, redis_data_dir, /var/lib/redis, b, redis.service, /opt/redis-server, systemctl disable --now redis.service]

@@ -1,3 +1,0 @@
-# no Redis and no Prometheus is there
-hosts: {db1: {values: {monitoring_node_port: 9121, monitoring_prometheus_port: 9187}}}
-errors: []

@@ -1,8 +1,0 @@
-# its replica takes over, all slots at once; it is forgotten when it has stopped
-want: {nodes: [r2, r3, r4, r5, r6, r7], leaving: [r1]}
-servers:
-  r7: {of: r3, machine: m4}
-steps:
-  - [CLUSTER_FAILOVER, [r1, r4]]
-  - [CLUSTER_REPLICATE, [r7, r4]]
-  - [CLUSTER_FAILOVER, [r4, r7]]

@@ -1,4 +1,0 @@
-# it follows again when it is back
-servers:
-  r4: {up: false}
-steps: []

@@ -1,4 +1,0 @@
-# A module's own directives are not ours to judge once it is loaded.
-versions: ['7.0', '8.0']
-config: {loadmodule: /usr/lib/redis/search.so THREADS 4, search.threads: 4}
-errors: []

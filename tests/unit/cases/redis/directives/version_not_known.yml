@@ -1,5 +1,0 @@
-# Without a version what any covered server takes is fine; what none takes is not.
-versions: [null]
-config: {set-max-listpack-value: 64, gopher-enabled: false, primaryauth: secret, loglevel: nothing, maxmemory: x}
-errors:
-  - [VAR_INVALID_SIZE, maxmemory, 256mb, x]

@@ -1,5 +1,0 @@
-# until the restart the users of its file count
-want: {immutable: [aclfile]}
-have: {open: [127.0.0.1], wanted: {aclfile: ''}, on_disk: {aclfile: ''}, running: {aclfile: /etc/redis/users.acl}}
-steps:
-  - [UNIT_RESTART, redis-server.service, [aclfile, /etc/redis/users.acl, '""']]

@@ -1,6 +1,0 @@
-# the AOF is complete before the restart reads it
-have: {wanted: {appendonly: 'yes', databases: '32'}, keys: 5, databases: [0]}
-steps:
-  - [REDIS_SWITCH_AOF, 'yes']
-  - [FILE_WRITE, /etc/redis/redis.conf]
-  - [UNIT_RESTART, redis-server.service, [databases, 16, 32]]

@@ -1,0 +1,11 @@
+want: {default_user: false}
+have:
+  wanted: {masteruser: cistern-replica, user cistern-admin: '#1 +@all ~* on'}
+  running: {masteruser: '', user cistern-admin: ''}
+  on_disk: {masteruser: '', user cistern-admin: ''}
+  wrong_default: true
+steps:
+  - [REDIS_SET_CONFIG, [masteruser, '""', cistern-replica]]
+  - [ACL_SET_USER, cistern-admin]
+  - [ACL_DISABLE_DEFAULT_USER]
+  - [FILE_WRITE, /etc/redis/redis.conf]

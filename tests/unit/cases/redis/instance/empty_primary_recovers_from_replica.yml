@@ -1,0 +1,20 @@
+# The primary's machine was rebuilt, and the replicas are waiting for it.
+deployment:
+  is: {me: 10.0.0.1 6379}
+  seen:
+    nodes:
+      10.0.0.1 6379: {answers: false}
+      10.0.0.2 6379: {link: false}
+      10.0.0.3 6379: {link: false}
+have:
+  files: {/etc/redis/redis.conf: null}
+  unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
+  on_disk: null
+  replicaof: null
+  running: null
+  running_version: null
+recovers_from: b
+steps:
+  - [FILE_WRITE, /etc/redis/redis.conf]
+  - [UNIT_START, redis-server.service]
+  - [UNIT_ENABLE, redis-server.service]

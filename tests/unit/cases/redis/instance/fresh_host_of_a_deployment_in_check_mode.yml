@@ -1,8 +1,0 @@
-# where no server is installed, nobody has been asked for the others
-deployment: {}
-have: {version: '', running: null, running_version: null, wanted: null, on_disk: null, replicaof: null, state: null, decision: null,
-       files: {/etc/redis/redis.conf: null}, unit: {load: not-found, active: inactive, enabled: ''}}
-steps:
-  - [FILE_WRITE, /etc/redis/redis.conf]
-  - [UNIT_START, redis-server.service]
-  - [UNIT_ENABLE, redis-server.service]

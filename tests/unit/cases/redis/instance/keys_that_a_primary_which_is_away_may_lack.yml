@@ -1,9 +1,0 @@
-# c waits for a, which is down; b has a history of its own, and a would replace its keys when it comes back
-deployment:
-  seen:
-    nodes:
-      10.0.0.1 6379: {answers: false, why: no route}
-      10.0.0.2 6379: {role: primary, of: null, link: false, history: [other, none], keys: 12}
-      10.0.0.3 6379: {link: false}
-have: {replicaof: ''}
-refused: [REDIS_REPLICA_KEYS_UNVERIFIED, 12, a, no route]

@@ -1,5 +1,0 @@
-# the check of the deployment tells it; what runs goes on
-deployment:
-  is: {mode: sentinel}
-  seen: {sentinels: {10.0.0.1 26379: {answers: true, primary: 10.0.0.9 6379, replicas: [], flags: [master]}}}
-steps: []

@@ -1,0 +1,12 @@
+want: {password: secret}
+have:
+  acl_file: /etc/redis/users.acl
+  acl_default: {'on': true, nopass: false, digests: [aa, 2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], commands: true}
+  # A run was interrupted before ACL SAVE.
+  forgotten: true
+  running: {aclfile: /etc/redis/users.acl}
+  wanted: {aclfile: /etc/redis/users.acl}
+  on_disk: {aclfile: /etc/redis/users.acl}
+steps:
+  - [ACL_SET_DEFAULT_PASSWORD]
+  - [ACL_SAVE_FILE, /etc/redis/users.acl]

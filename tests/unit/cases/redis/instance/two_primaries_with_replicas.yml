@@ -1,4 +1,0 @@
-# nobody can say which of them counts, least of all the inventory
-deployment:
-  seen: {nodes: {10.0.0.3 6379: {role: primary, of: null, replicas: [10.0.0.2 6379]}}}
-refused: [REDIS_MULTIPLE_PRIMARIES, cache, [a, c]]

@@ -1,4 +1,0 @@
-# then the usual one counts
-hosts: {a: {machine: m, says: {redis_memory_headroom: much, redis_host_config: {maxmemory: 3150mb}}, facts: {}}}
-errors:
-  - [VAR_WRONG_TYPE, redis_memory_headroom, much, '[a]']

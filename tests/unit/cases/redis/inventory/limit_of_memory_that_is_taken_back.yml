@@ -1,4 +1,0 @@
-# null takes the one of the baseline away
-hosts: {a: {machine: m, says: {redis_host_config: {maxmemory: null}}, facts: {}}}
-warnings:
-  - [REDIS_MAXMEMORY_UNLIMITED, maxmemory, 0, m, '[a]']

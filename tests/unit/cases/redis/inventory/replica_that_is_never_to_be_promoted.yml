@@ -1,5 +1,0 @@
-# without Sentinel nobody promotes but people
-common: {redis_mode: replication}
-hosts:
-  a: {machine: 10.0.0.1}
-  b: {machine: 10.0.0.2, says: {redis_host_config: {replica-priority: 0}}}

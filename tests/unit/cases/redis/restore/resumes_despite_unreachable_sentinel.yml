@@ -1,0 +1,14 @@
+# A started restore is completed. Failover stays suspended on the unreachable Sentinel.
+have:
+  sentinels: {s1: {answers: false, why: no route, primary: null}}
+  settings: {min-replicas-to-write: '1000001'}
+  patience: {s1: null, s2: 1000005000, s3: 1000005000}
+  journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
+steps:
+  - [RESTORE_FETCH, 3810fb4c, 7, redis1]
+  - [RESTORE_LOAD, 3810fb4c, 7, redis1]
+  - [RESTORE_WAIT_FOR_REPLICAS, redis2, redis3]
+  - [RESTORE_VERIFY, redis1, redis2, redis3]
+  - [RESTORE_ALLOW_WRITES, redis1]
+  - [RESTORE_RESUME_FAILOVER, redis2]
+  - [RESTORE_RESUME_FAILOVER, redis3]

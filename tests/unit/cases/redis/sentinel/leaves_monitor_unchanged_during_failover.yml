@@ -1,0 +1,10 @@
+have:
+  blocked: {cache: why, old: why}
+  monitors: {cache: {quorum: '1'}, old: {quorum: '2'}}
+  # The restart for this change is deferred too.
+  settings: {port: ['26380']}
+  own: {resolve-hostnames: 'yes'}
+steps:
+  - [SENTINEL_SET_CONFIG, [resolve-hostnames, 'yes', 'no']]
+notes:
+  - [SENTINEL_UNMANAGED_MONITOR, old]

@@ -1,6 +1,0 @@
-# names are taken while it runs, what is announced with the port is not
-have: {settings: {port: ['26380']}, own: {announce-port: '26380', announce-hostnames: 'yes'}}
-steps:
-  - [SENTINEL_SET_CONFIG, [announce-hostnames, 'yes', 'no']]
-  - [UNIT_RESTART, redis-sentinel.service, [port, 26380, 26379], [announce-port, 26380, 26379]]
-phases: [change, restart]

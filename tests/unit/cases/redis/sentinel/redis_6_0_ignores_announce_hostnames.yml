@@ -1,0 +1,7 @@
+# Sentinel 6.0 does not support the setting, and this deployment does not need it.
+have:
+  version: 6.0.16
+  running_version: 6.0.16
+  own: {sentinel-pass: '', announce-hostnames: 'yes'}
+  settings: {bind: [10.0.0.1, 127.0.0.1]}
+steps: []

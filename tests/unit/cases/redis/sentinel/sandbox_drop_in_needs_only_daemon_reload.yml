@@ -1,0 +1,10 @@
+# The sandbox takes effect at the next start.
+want:
+  files:
+    - {path: /etc/x.d/cistern-sandbox.conf, content: new, owner: root, group: root, mode: '0644', manager: true}
+have:
+  files:
+    /etc/x.d/cistern-sandbox.conf: {kind: file, mtime: 300, text: old, owner: root, group: root, mode: '0644'}
+steps:
+  - [FILE_WRITE, /etc/x.d/cistern-sandbox.conf]
+  - UNIT_DAEMON_RELOAD

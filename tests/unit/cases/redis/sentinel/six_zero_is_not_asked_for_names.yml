@@ -1,7 +1,0 @@
-# announced names are unknown to it, and nobody misses them
-have:
-  version: 6.0.16
-  running_version: 6.0.16
-  own: {sentinel-pass: '', announce-hostnames: 'yes'}
-  settings: {bind: [10.0.0.1, 127.0.0.1]}
-steps: []

@@ -1,4 +1,0 @@
-# nothing to do is not refused
-want: {target: r1}
-have: {nodes: {r3: {answers: false, why: no route}}}
-steps: []

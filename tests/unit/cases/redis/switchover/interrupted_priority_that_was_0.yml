@@ -1,6 +1,0 @@
-# 1000000 is what was 0
-want: {target: r1}
-have: {nodes: {r3: {priority: 1000000}, r1: {settings: {min-replicas-to-write: 1000000}}}}
-steps:
-  - [SWITCHOVER_RESTORE_SETTING, min-replicas-to-write, redis1, 0]
-  - [SWITCHOVER_RESTORE_PRIORITY, redis3, 0]

@@ -1,0 +1,10 @@
+# Only replicas ranked before or equal to the target are deprioritized.
+want: {target: r2, deployment: {mode: sentinel}}
+have: {nodes: {r2: {priority: 99}}}
+steps:
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]
+  - [SWITCHOVER_START_FAILOVER, redis2]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis2]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

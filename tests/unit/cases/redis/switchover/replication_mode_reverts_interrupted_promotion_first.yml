@@ -1,0 +1,13 @@
+# redis2 was promoted but has no replicas, so it is demoted before the switchover starts over.
+want: {target: r2, deployment: {mode: replication, sentinels: []}}
+have: {sentinels: {}, nodes: {r2: {role: primary, of: null, offset: 90, history: [b, a]}}}
+steps:
+  - [SWITCHOVER_ATTACH_REPLICA, [redis2, redis1]]
+  - SWITCHOVER_WAIT_FOR_SYNC
+  - [SWITCHOVER_PAUSE_WRITES, redis1]
+  - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]
+  - [SWITCHOVER_PROMOTE_REPLICA, redis2]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis1, redis2]]
+  - [SWITCHOVER_ATTACH_REPLICA, [redis3, redis2]]
+  - SWITCHOVER_RESUME_WRITES
+  - SWITCHOVER_WAIT_FOR_SYNC

@@ -1,0 +1,3 @@
+want: {target: r1}
+have: {nodes: {r3: {answers: false, why: no route}}}
+steps: []

@@ -1,4 +1,0 @@
-# there is nothing to be stopped
-want: {units: {a.timer: {absent: true}}}
-have: {units: {a.timer: {active: failed, enabled: disabled}}}
-steps: []

@@ -1,0 +1,2 @@
+have: {files: {/etc/systemd/system/a.service: {mtime: 200}}}
+steps: []

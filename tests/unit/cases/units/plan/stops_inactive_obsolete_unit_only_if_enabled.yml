@@ -1,0 +1,10 @@
+have:
+  swept: [/etc/systemd/system/b.timer, /etc/systemd/system/c.timer]
+  units:
+    b.timer: {load: loaded, active: failed, enabled: disabled, reload: false, since: 1}
+    c.timer: {load: loaded, active: inactive, enabled: enabled, reload: false, since: 1}
+steps:
+  - [UNIT_STOP, c.timer]
+  - [FILE_REMOVE, /etc/systemd/system/b.timer]
+  - [FILE_REMOVE, /etc/systemd/system/c.timer]
+  - UNIT_DAEMON_RELOAD

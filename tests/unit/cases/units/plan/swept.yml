@@ -1,8 +1,0 @@
-# the timer of a family that is not filled any more
-have:
-  swept: [/etc/systemd/system/a.timer, /etc/systemd/system/b.timer]
-  units: {b.timer: {load: loaded, active: active, enabled: enabled, reload: false, since: 1}}
-steps:
-  - [UNIT_STOP, b.timer]
-  - [FILE_REMOVE, /etc/systemd/system/b.timer]
-  - UNIT_DAEMON_RELOAD

@@ -1,2 +1,0 @@
-# nothing differs
-steps: []
