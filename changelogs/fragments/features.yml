@@ -1,0 +1,22 @@
+---
+added:
+  - >-
+    The collection ``cistern.core``, with idempotent roles and playbooks for Debian and Ubuntu. It validates the inventory before any change,
+    reports configuration drift in check mode, and includes a definition for an execution environment.
+  - >-
+    Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
+    online resharding and instance removal.
+  - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
+  - >-
+    Data safety checks. Steps that would destroy data require ``cistern_confirm``, a configuration that fails to start is rolled back, and
+    only one run at a time can change a deployment. A start guard keeps an empty or stale Redis primary from overwriting its replicas.
+  - >-
+    Backup and restore with restic for Redis and pgBackRest for Citus, verified by scheduled test restores. Redis supports point-in-time
+    recovery from the AOF, and Citus is restored to a cluster-wide restore point.
+  - >-
+    TLS and mTLS with a managed or external CA, Redis ACL users, password rotation without downtime, an access audit and an optional
+    nftables firewall.
+  - >-
+    Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``playbooks/doctor.yml`` runs a read-only health
+    check and suggests fixes.
+  - Cache key families with warming, invalidation and usage reports, a generated ``.env`` file for applications, and an example chat application.
