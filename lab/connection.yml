@@ -1,11 +1,9 @@
-# How Ansible reaches a host of the lab. Every inventory of lab hosts links here from its group_vars/all, two folders
-# below the root of the repository.
+# SSH settings for lab hosts. Each lab inventory links to this file from its group_vars/all and must be two directories below the repository root.
 ansible_user: ops
-# The implicit localhost sees these too and has no inventory_dir; it makes no use of them.
+# The implicit localhost also gets these variables, but has no inventory_dir.
 __lab_state: "{{ inventory_dir | default(playbook_dir) }}/../../lab/.state"
 ansible_ssh_private_key_file: "{{ __lab_state }}/id_ed25519"
-# The hosts carry the lab's own key pair, so host keys are checked here as they are in production. A host that is gone
-# is noticed in six seconds, and so is the connection kept open to it.
+# Lab hosts have a known host key, so host keys are verified as in production. Keepalives close the connection to a dead host after six seconds.
 ansible_ssh_common_args: >-
   -o UserKnownHostsFile="{{ __lab_state }}/known_hosts" -o StrictHostKeyChecking=yes -o IdentitiesOnly=yes
   -o ServerAliveInterval=2 -o ServerAliveCountMax=3

@@ -1,9 +1,9 @@
-# Shared by every scenario, which is then a molecule.yml that says what is special and an inventory of its deployment.
-# What is converged is the shipped playbook under the project's own ansible.cfg: what is tested is what is shipped.
-prerun: false               # would look for a Galaxy project to install
+# Settings for all scenarios. Each scenario adds an inventory and a molecule.yml with its overrides.
+# Scenarios converge with the collection's own playbooks and ansible.cfg, so they test what users run.
+prerun: false               # would try to install the project from Galaxy
 dependency:
   name: galaxy
-  enabled: false            # collections come with the locked packages
+  enabled: false            # the locked Python packages include the collections
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
@@ -32,6 +32,6 @@ scenario:
     - prepare
     - converge
     - verify
-    - side_effect ../shared/effects.yml   # tests/effects/<scenario>: its changes and faults
-    - side_effect                     # a check run that must have nothing to say of what they left
+    - side_effect ../shared/effects.yml   # runs tests/effects/<scenario>
+    - side_effect                     # check mode must report no changes afterwards
     - destroy

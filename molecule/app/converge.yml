@@ -1,5 +1,5 @@
-- name: The data tier
+- name: Provision Redis and Citus
   ansible.builtin.import_playbook: ../../playbooks/site.yml
 
-- name: What it is for
+- name: Deploy the example application
   ansible.builtin.import_playbook: ../../playbooks/app.yml

@@ -1,10 +1,10 @@
-# Three caches under Sentinel, a database of two nodes, and the example application on two hosts. One of these serves the packages of Citus.
+# Three Redis instances with Sentinel, two Citus nodes and the example application on two hosts, one of which serves the Citus packages.
 all:
   vars:
     lab_network: app
     lab_subnet: 10.213.18.0/24
     lab_suite: bookworm
-    # no blank and no quote, which Sentinel cannot keep; all else may be in it
+    # Sentinel cannot store spaces or quotes in a password; all other characters are allowed.
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
     redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
   children:
@@ -43,7 +43,7 @@ all:
             db1: {ansible_host: 10.213.18.21}
         citus_worker:
           hosts:
-            # beside a cache
+            # shares its machine with a Redis instance
             db2: {ansible_host: 10.213.18.13}
     app:
       vars:

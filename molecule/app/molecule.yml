@@ -1,5 +1,5 @@
-# The guide's platform whole: a cache under Sentinel, the database, and on two hosts the example application that uses them. See
-# .config/molecule/config.yml for the rest.
+# The complete platform from the setup guide: Redis with Sentinel, Citus, and the example application on two hosts.
+# Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: ../monitoring/prepare.yml

@@ -1,4 +1,4 @@
-# Three deployments, two of them with key families: a primary with a replica on Redis 7.0, and one server on Redis 8.0. db1 has the data.
+# Three deployments. Two have key families: a primary and a replica on Redis 7.0, and one server on Redis 8.0. db1 has the source data.
 all:
   vars:
     lab_network: cache
@@ -20,14 +20,14 @@ all:
             redis_deployment: media
           hosts:
             media1: {ansible_host: 10.213.10.13, lab_suite: trixie}
-        # no cache, and beside one on its machine
+        # Not a cache, but shares its machine with one.
         sessions:
           vars:
             redis_deployment: sessions
             redis_instance: sessions
             redis_port: 6380
             cache_families: null
-            # folders that a run makes, in a session that lets nobody else read
+            # The run must create these directories under a restrictive umask.
             redis_data_dir: /srv/data/redis/sessions
             redis_log_file: /srv/log/redis/sessions.log
           hosts:

@@ -1,4 +1,4 @@
-# Laid over inventory.yml: a host that watches. Nothing is installed there; what the cache tells of itself is asked of its hosts.
+# Adds a monitoring host to inventory.yml. Nothing is installed on it; the tests read the cache metrics on the Redis hosts.
 all:
   vars:
     cistern_monitoring: true

@@ -1,4 +1,4 @@
-# A cache with a replica, another on Redis 8, and the database that they are filled from. See .config/molecule/config.yml for the rest.
+# A replicated cache, a cache on Redis 8, and a database for cache warming. Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -1,13 +1,13 @@
-- name: Hosts are as a provider hands them over
+- name: Wait for the new hosts
   ansible.builtin.import_playbook: ../shared/prepare.yml
 
-- name: The database is there before the cache
-  # whoever lints knows another inventory
+- name: Set up the source database for cache warming
+  # The linter's inventory does not have this group.
   hosts: "{{ 'database' if 'database' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   tasks:
-    - name: Install PostgreSQL as the distribution has it
+    - name: Install the distribution's PostgreSQL package
       ansible.builtin.apt:
         name: postgresql
         install_recommends: false
@@ -21,6 +21,6 @@
       changed_when: __stopped.rc == 0
       failed_when: __stopped.rc not in [0, 2]  # 2: not running
 
-- name: A machine is hardened
+- name: Set a restrictive umask on one machine
   ansible.builtin.import_playbook: ../shared/harden.yml
   vars: {hardened: cache1}

@@ -16,7 +16,7 @@ all:
         citus_password: 'throw-away#1\of$citus {für} "dich"'
         # The application host and the controller. The spare worker has no access until it joins.
         citus_clients: [10.213.7.10/32, 10.213.7.1/32]
-        # the tables of inventories/lab/chat.sql; few shards, since each is moved one after the other
+        # The tables of inventories/lab/chat.sql. Few shards keep the tests fast, because shards move one at a time.
         citus_tables:
           countries: {type: reference}
           users: {column: user_id, shard_count: 4}
@@ -45,7 +45,7 @@ all:
     archive:
       hosts:
         repository: {ansible_host: 10.213.7.10}
-    # the application, which reaches the database from here
+    # The application connects to the database from this host.
     app:
       vars: {app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops}
       hosts:

@@ -7,7 +7,7 @@ scenario:
     - destroy
     - create
     - prepare
-    - check                           # on a host that has nothing yet: shows the plan, takes no step
+    - check                           # check mode must work before PostgreSQL is installed
     - converge
     - idempotence
     - verify

@@ -1,5 +1,5 @@
-# A coordinator and a worker on PostgreSQL 15, their repository on S3, and two hosts that a backup of theirs is restored to
-# (tests/effects/citus_backup/scratch.yml). `repository` serves the packages.
+# A coordinator and a worker on PostgreSQL 15 with an S3 repository, and two hosts to restore a backup to (see scratch.yml).
+# `repository` serves the packages.
 all:
   vars:
     lab_network: citus-backup
@@ -36,7 +36,7 @@ all:
             storage-port: 8443
             storage-ca-file: /etc/ssl/store.crt
           password: 'throw-away#4\of$the{Depot}`für`'
-          # the tests take them
+          # The tests start the jobs.
           full: yearly
           differential: yearly
           restore_point: yearly
@@ -59,7 +59,7 @@ all:
     archive:
       hosts:
         repository: {ansible_host: 10.213.14.10}
-    # no server of ours: it takes what is sent to it
+    # Runs only the object store.
     store:
       hosts:
         store1: {ansible_host: 10.213.14.21, lab_suite: trixie}

@@ -1,4 +1,4 @@
-# A Citus cluster whose backups go to an object store, and two hosts that it is restored to. See .config/molecule/config.yml for the rest.
+# Citus backups to an object store, and a restore to two other hosts. Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -1,27 +1,27 @@
 - name: Serve Citus packages
   ansible.builtin.import_playbook: ../shared/citus.yml
 
-- name: The object store is there before the backups
+- name: Set up the object store
   hosts: "{{ 'store' if 'store' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   tasks:
-    # A stand-in for an object store: it keeps buckets and objects as S3 does, in memory, and lets anybody in.
-    - name: Install a server that speaks S3, and one that speaks TLS in front of it
+    # moto implements the S3 API in memory and accepts any credentials.
+    - name: Install the S3 server and a TLS proxy
       ansible.builtin.apt:
         name: [python3-moto, python3-flask, python3-flask-cors, haproxy, openssl]
         install_recommends: false
         update_cache: true
         cache_valid_time: 3600
 
-    - name: Make its certificate
+    - name: Create the TLS proxy's certificate
       ansible.builtin.shell:
         cmd: >-
           openssl req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=store1 -addext subjectAltName=DNS:store1
           -keyout /tmp/key -out /etc/ssl/store.crt && cat /etc/ssl/store.crt /tmp/key > /etc/haproxy/store.pem && rm /tmp/key
         creates: /etc/haproxy/store.pem
 
-    - name: Run it
+    - name: Write the S3 server's unit
       ansible.builtin.copy:
         dest: /etc/systemd/system/s3.service
         mode: '0644'
@@ -31,7 +31,7 @@
           ExecStart=/usr/bin/python3 -m moto.server --host 127.0.0.1 --port 5000
           User=nobody
 
-    - name: Say how TLS stands in front of it
+    - name: Configure the TLS proxy
       ansible.builtin.copy:
         dest: /etc/haproxy/store.cfg
         mode: '0644'
@@ -45,8 +45,8 @@
             bind :8443 ssl crt /etc/haproxy/store.pem
             server moto 127.0.0.1:5000
 
-    # the unit of the package wants mounts that a host of the lab may not make
-    - name: Put TLS in front of it
+    # The packaged unit needs mounts that lab containers may not create.
+    - name: Write the TLS proxy's unit
       ansible.builtin.copy:
         dest: /etc/systemd/system/tls.service
         mode: '0644'
@@ -54,14 +54,14 @@
           [Service]
           ExecStart=/usr/sbin/haproxy -db -f /etc/haproxy/store.cfg
 
-    - name: Start both
+    - name: Start the S3 server and the TLS proxy
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: restarted
         daemon_reload: true
       loop: [s3, tls]
 
-    - name: Make the bucket
+    - name: Create the bucket
       ansible.builtin.uri:
         url: http://127.0.0.1:5000/cistern
         method: PUT
@@ -70,17 +70,17 @@
       retries: 30
       delay: 1
 
-    - name: Read its certificate
+    - name: Read the TLS proxy's certificate
       ansible.builtin.slurp:
         src: /etc/ssl/store.crt
       register: __store_certificate
 
-- name: The nodes trust the store
+- name: Make the Citus nodes trust the object store
   hosts: "{{ 'store' if 'store' in groups else 'all:!all' }}:citus:scratch"
   become: true
   gather_facts: false
   tasks:
-    - name: Write its certificate
+    - name: Install the object store's certificate
       ansible.builtin.copy:
         dest: /etc/ssl/store.crt
         content: "{{ hostvars[groups.store[0]].__store_certificate.content | b64decode }}"

@@ -1,4 +1,4 @@
-# Another environment on two hosts of the scenario: a backup of the first cluster is restored to it.
+# A second environment on two of the scenario's hosts. The tests restore a backup of the first cluster into it.
 all:
   vars:
     lab_network: citus-backup

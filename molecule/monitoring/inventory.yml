@@ -1,12 +1,12 @@
-# A cache of three instances under Sentinel, a Citus of two nodes, and one machine that watches them all. It has the application
-# too, and serves the packages of Citus.
+# Three Redis instances with Sentinel, two Citus nodes and a monitoring host, which also has the application's .env file and serves the Citus
+# packages.
 all:
   vars:
     cistern_monitoring: true
     lab_network: monitoring
     lab_subnet: 10.213.9.0/24
     lab_suite: bookworm
-    # no blank and no quote, which Sentinel cannot keep; all else may be in it
+    # Sentinel cannot store spaces or quotes in a password; all other characters are allowed.
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
     redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
   children:
@@ -16,9 +16,9 @@ all:
           vars:
             redis_deployment: cache
             redis_mode: sentinel
-            # short, so that a test waits for seconds
+            # Short timeouts keep the failover tests fast.
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}
-            # on each machine by itself, which a run warns of; the tests take them
+            # A local repository on each machine, which causes a warning. The tests start the jobs.
             redis_backup: {repository: /srv/backup/cache, password: throw-away-4-of-molecule, schedule: yearly, verify: yearly}
             # The tests create this table and its reader.
             cache_families:
@@ -44,7 +44,7 @@ all:
         citus_clients: [10.213.9.0/24]
         citus_hba: [{database: chat, user: cache_reader, address: 10.213.9.0/24}]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-monitoring"
-        # a folder of each node by itself; the tests take them
+        # A local repository on each node. The tests start the jobs.
         citus_backup:
           repository: {path: /srv/backup/citus}
           password: throw-away-5-of-molecule
@@ -61,7 +61,7 @@ all:
             worker1: {ansible_host: 10.213.9.22}
     monitoring:
       vars:
-        # asked often, and told at once, so that a test waits for seconds; the receiver is a part of the tests, on this machine
+        # Short scrape and notification intervals keep the tests fast. The tests run the receiver on the controller.
         monitoring_scrape_interval: 5s
         monitoring_receivers:
           - name: tests

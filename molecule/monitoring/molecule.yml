@@ -1,4 +1,4 @@
-# A watched deployment under load: targets, an alert that arrives, who may read what. See .config/molecule/config.yml for the rest.
+# Monitoring under load: scrape targets, alert delivery and access to secrets. Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -7,12 +7,12 @@ all:
     lab_suite: trixie
     redis_password: 'throw-away#1 of "molecule"'
     redis_tls: required
-    redis_tls_clients: both             # two instances of a machine share what its programs show
+    redis_tls_clients: both             # the instances on a machine share one client certificate
     redis_default_user: false
     redis_users:
       - {name: app, rules: "~* &* +@all", password: "app {{ redis_password }}"}
     cistern_firewall: true
-    firewall_allow: [10.213.15.1]       # this machine, whose tests are clients
+    firewall_allow: [10.213.15.1]       # the controller, from which the tests connect
   children:
     redis:
       children:

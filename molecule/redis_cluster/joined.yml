@@ -1,4 +1,4 @@
-# Laid over inventory.yml: the fourth machine is in the cluster, a shard more.
+# Extends inventory.yml: the fourth machine joins the cluster, which adds a shard.
 all:
   children:
     redis:

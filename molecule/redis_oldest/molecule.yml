@@ -1,2 +1,2 @@
-# Redis 6.0 under Sentinel on Debian 11: faults, changes and verbs; and a run from the newest ansible-core.
-# See .config/molecule/config.yml for the rest.
+# Redis 6.0 with Sentinel on Debian 11: faults, changes and operations, and a run with the newest ansible-core.
+# Shared settings are in .config/molecule/config.yml.

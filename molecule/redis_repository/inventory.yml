@@ -1,5 +1,5 @@
-# A host that takes Redis from a repository given by variables, as behind a mirror or an air gap. It serves that repository
-# to itself; tests/support/archive.py builds it of the distribution's packages under version numbers of its own.
+# A host that installs Redis from a custom APT repository, as with a mirror or an air-gapped network. The host serves the repository itself;
+# tests/support/archive.py builds it from the distribution's packages with custom version numbers.
 all:
   vars:
     lab_network: repository
@@ -21,5 +21,5 @@ all:
             redis_package_hold: true
           hosts:
             pinned: {ansible_host: 10.213.3.11, lab_suite: bookworm}
-            # a second instance on the machine: an upgrade by the first is an upgrade of both
+            # A second instance on the same machine: a package upgrade affects both.
             pinned-second: {ansible_host: 10.213.3.11, lab_suite: bookworm, redis_instance: second, redis_port: 6380}

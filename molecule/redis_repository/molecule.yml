@@ -1,4 +1,4 @@
-# Redis from a signed APT repository of one's own, pinned and held. See .config/molecule/config.yml for the rest.
+# Redis from a custom signed APT repository, with pinning and holds. Shared settings are in .config/molecule/config.yml.
 ansible:
   playbooks:
     prepare: prepare.yml

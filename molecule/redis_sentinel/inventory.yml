@@ -5,7 +5,7 @@ all:
     lab_network: sentinel
     lab_subnet: 10.213.5.0/24
     lab_suite: bookworm
-    # no blank and no quote, which Sentinel cannot keep; all else may be in it
+    # Sentinel cannot store spaces or quotes in a password; all other characters are allowed.
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
     redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
     redis_tls: required
@@ -14,7 +14,7 @@ all:
     redis_default_user: false
     redis_users: [{name: chat, cache: true, password: 'throw-away#3 of "the" chat'}]
     cistern_firewall: true
-    firewall_allow: [10.213.5.1]        # this machine, whose tests are clients
+    firewall_allow: [10.213.5.1]        # the controller, from which the tests connect
   children:
     redis:
       children:

@@ -1,4 +1,4 @@
-# Laid over inventory.yml: the fourth machine is in the cache.
+# Extends inventory.yml: the fourth machine joins the cache deployment.
 all:
   children:
     redis:

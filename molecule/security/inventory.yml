@@ -1,4 +1,4 @@
-# A server and its replica that speak TLS alone, to users with few rights and through ports that are closed to all but their peers.
+# A primary and a replica with mTLS, restricted ACL users and a firewall.
 all:
   vars:
     lab_network: security
@@ -11,7 +11,7 @@ all:
     redis_certificate_names: [feed.example.org]
     redis_default_user: false
     cistern_firewall: true
-    firewall_allow: [10.213.17.1]       # this machine, whose tests are clients
+    firewall_allow: [10.213.17.1]       # the controller, from which the tests connect
   children:
     redis:
       children:

@@ -1,1 +1,1 @@
-# Two servers behind closed doors, and a machine that has nothing to ask there. See .config/molecule/config.yml for the rest.
+# Two hardened servers and an untrusted machine. Shared settings are in .config/molecule/config.yml.

@@ -1,4 +1,4 @@
-# Laid over inventory.yml: what runs beside the servers, and has to show a certificate as well (tests/effects/security/test_programs.py).
+# Extends inventory.yml with services that also need a client certificate.
 all:
   vars:
     cistern_monitoring: true

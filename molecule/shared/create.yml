@@ -1,7 +1,7 @@
 - name: Start the hosts of the scenario
   hosts: localhost
   tasks:
-    - name: Start the hosts as the lab does
+    - name: Start the lab containers
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"

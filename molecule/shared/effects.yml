@@ -1,8 +1,8 @@
-- name: Change, break and interrupt the instances
+- name: Test changes, faults and interrupted runs
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Run the scenario's tests of effects against its hosts
+    - name: Run the scenario's pytest suite against its hosts
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
@@ -18,6 +18,6 @@
       register: __effects
       changed_when: true
 
-    - name: Show what was tested
+    - name: Show the test results
       ansible.builtin.debug:
         var: __effects.stdout_lines

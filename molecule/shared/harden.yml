@@ -1,21 +1,21 @@
-# What guides for hardening ask for: what a session makes is read by nobody else. `hardened` are the hosts.
+# Set the restrictive umask that hardening guides recommend on the hosts in `hardened`.
 
-- name: Machines are hardened
-  # whoever lints knows another inventory
+- name: Harden the machines
+  # The linter's inventory does not have these hosts.
   hosts: "{{ (hardened | default('')).split(':') | select('in', groups.all) | join(':') or 'all:!all' }}"
   become: true
   gather_facts: false
   tasks:
-    - name: Let what a session makes be read by nobody else
+    - name: Set a restrictive umask for new sessions
       ansible.builtin.lineinfile:
         path: /etc/pam.d/sshd
         line: session optional pam_umask.so umask=077
         insertbefore: BOF
 
-    - name: Let the next session be one of these
+    - name: Reconnect to apply the umask
       ansible.builtin.meta: reset_connection
 
-    - name: Prove that it is so
+    - name: Verify the umask
       ansible.builtin.command: sh -c umask
       register: __umask
       changed_when: false

@@ -1,6 +1,6 @@
-- name: Hosts are as a provider hands them over
+- name: Wait for the new hosts
   hosts: all
   tasks:
-    - name: Wait until Ansible can work on the host
+    - name: Wait for the SSH connection
       ansible.builtin.wait_for_connection:
         timeout: 30

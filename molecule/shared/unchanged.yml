@@ -1,7 +1,7 @@
-- name: A check run on the finished hosts has nothing to say
+- name: Verify that the hosts still match the inventory
   hosts: localhost
   tasks:
-    - name: Run the shipped playbook in check mode
+    - name: Run the collection's playbook in check mode
       ansible.builtin.command:
         argv:
           - ansible-playbook
@@ -15,7 +15,7 @@
       register: __checked
       changed_when: false
 
-    - name: Nothing would be changed
+    - name: Assert that check mode reports no changes
       ansible.builtin.assert:
         that: __checked.stdout is not search('changed=[1-9]') and __checked.stdout is search('changed=0')
         fail_msg: "{{ __checked.stdout }}"

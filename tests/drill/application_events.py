@@ -36,7 +36,7 @@ class People(Chatting):
         return min(at for pair in self.pairs for at in pair.writes)
 
     def wait_steady(self, _seconds=1.0, within=60):
-        self.go_on(seconds=within)
+        self.wait_for_reads(seconds=within)
 
     def verify(self):
         """What is lost was counted at the end of the block."""

@@ -1,6 +1,6 @@
-"""What a change does to a live deployment: the shipped playbook, run against the booted hosts of --ansible-inventory.
+"""Scenario tests run the collection's playbooks against the booted hosts of --ansible-inventory.
 
-These tests change, break and reboot the hosts, which is why they ask for hosts of the lab.
+They reconfigure, break and reboot these hosts, so they accept only lab hosts.
 """
 
 import json
@@ -17,8 +17,8 @@ import plays
 import pytest
 from messages import messages_in
 
-# What makes the hosts of a scenario what its inventory says; all of site.yml takes twice the controller's time for it,
-# and is what molecule converges and asks in the end.
+# The default playbook of each scenario, `redis` if not listed. site.yml takes twice the controller time, and Molecule
+# already runs it to converge and for the final check.
 PARTS = {
     "app": "app",
     "backup": "site",
@@ -27,10 +27,10 @@ PARTS = {
     "citus_backup": "citus",
     "monitoring": "site",
 }
-# of a whole session; a run that is killed reads its file no more
+# Holds the extra variables files for the whole session.
 MORE = tempfile.TemporaryDirectory(prefix="cistern-more-")
-# For each connection by TLS, redis-py reads the file with all CAs of this machine: 70 ms in which a client of the tests
-# asks nothing. Who needs one of them finds it in their folder.
+# Otherwise redis-py loads the system CA bundle for every TLS connection, which stalls a test client for 70 ms. OpenSSL
+# can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
 
 
@@ -44,15 +44,15 @@ class Run:
         self.changed = sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def steps(self, name):
-        """Return the steps that were told of an instance; a note of what is not ours is none."""
+        """Return the steps reported for a host, excluding notes."""
         return re.findall(rf"^  {re.escape(name)}: (?!note: )(.*)$", self.output, re.MULTILINE)
 
 
 class Playbook:
-    """The shipped playbooks on the scenario's inventory; `more` are variables laid over it.
+    """Runs the collection's playbooks on the scenario's inventory.
 
-    Without a name it is `all`, which makes everything what the inventory says; `settled` says that it ran last, or
-    before a check run that had nothing to say.
+    `name` defaults to the playbook that converges the scenario. `settled` is true if that playbook ran last, apart from
+    runs in check mode that reported no changes.
     """
 
     def __init__(self, inventory):
@@ -60,32 +60,32 @@ class Playbook:
         self.all = PARTS.get(Path(inventory).parent.name, "redis")
         self.settled = False
 
-    def start(self, more=None, options=(), name=None):
+    def start(self, extra_vars=None, options=(), name=None):
         self.settled = False
-        words = [f"playbooks/{name or self.all}.yml", "--inventory", self.inventory, *options]
-        if more:
+        arguments = [f"playbooks/{name or self.all}.yml", "--inventory", self.inventory, *options]
+        if extra_vars:
             with tempfile.NamedTemporaryFile("w", dir=MORE.name, suffix=".json", delete=False) as file:
-                json.dump(more, file)
-            words += ["--extra-vars", f"@{file.name}"]
-        return plays.Play(words)
+                json.dump(extra_vars, file)
+            arguments += ["--extra-vars", f"@{file.name}"]
+        return plays.Play(arguments)
 
-    def run(self, more=None, options=(), fails=False, name=None):
+    def run(self, extra_vars=None, options=(), fails=False, name=None):
         was_settled = self.settled
-        process = self.start(more, options, name)
+        process = self.start(extra_vars, options, name)
         output = process.communicate(timeout=300)[0]
         assert (process.returncode != 0) == fails, output
         run = Run(process.returncode, output)
-        is_all = (name, more, list(options), fails) == (None, None, [], False)
-        self.settled = is_all or (was_settled and "--check" in options and not run.changed)
+        is_full_converge = (name, extra_vars, list(options), fails) == (None, None, [], False)
+        self.settled = is_full_converge or (was_settled and "--check" in options and not run.changed)
         return run
 
-    def check(self, more=None, options=(), name=None):
-        """Return what a run would do."""
-        return self.run(more, ["--check", "--diff", *options], name=name)
+    def check(self, extra_vars=None, options=(), name=None):
+        """Run a playbook in check mode with --diff."""
+        return self.run(extra_vars, ["--check", "--diff", *options], name=name)
 
-    def kill_when(self, condition, more=None, options=(), name=None):
+    def kill_when(self, condition, extra_vars=None, options=(), name=None):
         """Start a run and kill it as soon as `condition()` is true. Fail if the run finishes first."""
-        process = self.start(more, options, name)
+        process = self.start(extra_vars, options, name)
         with ThreadPoolExecutor() as pool:
             finished = pool.submit(process.communicate, timeout=300)
             try:
@@ -99,7 +99,7 @@ class Playbook:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item, call):
-    """Let a fixture know whether its test has failed, by `request.node.failed`."""
+    """Expose the test's outcome to fixtures as `request.node.failed`."""
     report = yield
     if report.when == "call":
         item.failed = report.failed
@@ -109,16 +109,16 @@ def pytest_runtest_makereport(item, call):
 @pytest.fixture(scope="session")
 def inventory(pytestconfig):
     path = pytestconfig.getoption("ansible_inventory")
-    assert path, "which inventory? --ansible-inventory=molecule/<scenario>/inventory.yml"
+    assert path, "specify --ansible-inventory=molecule/<scenario>/inventory.yml"
     return str(Path(path).resolve())
 
 
 @pytest.fixture(scope="session", autouse=True)
-def everyone(inventory):
+def all_instances(inventory):
     """All instances, by name."""
     found = instances.read(inventory)
     assert all("lab_network" in instance.vars for instance in found.values()), (
-        "these tests break hosts: they run on a lab only"
+        "these tests are destructive: use lab hosts"
     )
     yield found
     instances.close(found)

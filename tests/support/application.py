@@ -1,4 +1,4 @@
-"""An application that reads its .env again, as one does that is restarted when it changes, and always connects anew."""
+"""A simulated application that rereads its .env file and opens a new connection for every request."""
 
 import json
 import threading
@@ -19,16 +19,16 @@ def _login(values):
 
 
 class Application(Background):
-    """Counts its `connections`, and has as `errors` what it was refused; `encrypted` is what redis-py needs for TLS.
+    """Counts successful `connections` and records failures in `errors`.
 
-    It reads the file each second, or after so many `seconds`.
+    `tls_options` are passed to redis-py. `seconds` is the interval between reads of the .env file.
     """
 
-    def __init__(self, host, encrypted, seconds=1):
+    def __init__(self, host, tls_options, seconds=1):
         super().__init__()
         self._seconds = seconds
         self.host, self.errors, self.connections = host, [], 0
-        self._own = {"socket_timeout": 10, "retry": Retry(NoBackoff(), 0), **encrypted}
+        self._options = {"socket_timeout": 10, "retry": Retry(NoBackoff(), 0), **tls_options}
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._update()
 
@@ -51,21 +51,21 @@ class Application(Background):
         while not self._stop.wait(0.05):
             values = self._values
             try:
-                (self._of_cluster if "REDIS_CLUSTER_NODES" in values else self._of_sentinels)(values)
+                (self._write_to_cluster if "REDIS_CLUSTER_NODES" in values else self._write_through_sentinel)(values)
                 self.connections += 1
             except (redis.RedisError, RedisClusterException) as error:
                 self.errors.append(repr(error))
 
-    def _of_cluster(self, values):
+    def _write_to_cluster(self, values):
         nodes = [ClusterNode(*each.split(":")) for each in values["REDIS_CLUSTER_NODES"].split(",")]
-        with RedisCluster(startup_nodes=nodes, **_login(values), **self._own) as client:
-            # a key is in one shard, and each node lets in by itself
+        with RedisCluster(startup_nodes=nodes, **_login(values), **self._options) as client:
+            # Each node authenticates separately, so a write to one shard is not enough.
             client.ping(target_nodes=RedisCluster.ALL_NODES)
             client.incr("unread_count:0")
 
-    def _of_sentinels(self, values):
-        ends = [each.split(":") for each in values["REDIS_SENTINELS"].split(",")]
-        secret = {"password": values["REDIS_SENTINEL_PASSWORD"], **self._own}
-        asked = Sentinel(ends, sentinel_kwargs=secret, **_login(values), **self._own)
-        with asked.master_for(values["REDIS_SENTINEL_MASTER"]) as client:
+    def _write_through_sentinel(self, values):
+        endpoints = [each.split(":") for each in values["REDIS_SENTINELS"].split(",")]
+        sentinel_options = {"password": values["REDIS_SENTINEL_PASSWORD"], **self._options}
+        sentinel = Sentinel(endpoints, sentinel_kwargs=sentinel_options, **_login(values), **self._options)
+        with sentinel.master_for(values["REDIS_SENTINEL_MASTER"]) as client:
             client.incr("unread_count:0")

@@ -1,6 +1,6 @@
-"""A signed APT repository on a lab host: /srv/archive there, served at http://ADDRESS:8099/archive.
+"""Create, sign and serve an APT repository on a lab host: /srv/archive, at http://ADDRESS:8099/archive.
 
-Tests put packages into its pool, of Redis and of Citus; who serves it, signs it and hands out its key is here.
+archive.py and citus_archive.py add the Redis and Citus packages to its pool.
 """
 
 import shlex
@@ -20,7 +20,7 @@ export DEBIAN_FRONTEND=noninteractive
 install='apt-get install -qy --no-install-recommends apt-utils gpg gpg-agent'
 $install || { apt-get update -q && $install; }
 mkdir -p /srv/archive/pool
-# a name and version of its own for everything, so that only this repository can have delivered it
+# Create the signing key once.
 [ -e /root/archive.gpg ] || {
     gpg --batch --passphrase '' --quick-generate-key archive@example.com ed25519 sign never
     gpg --armor --export archive@example.com > /root/archive.gpg
@@ -48,44 +48,44 @@ gpg --batch --yes --clearsign --output InRelease Release
 
 
 def hosts(inventory, group):
-    """Return the hosts of a group to run commands on. They need not have a Redis, nor its variables."""
+    """Return a group's hosts as Instance objects for running commands. They need no Redis server or variables."""
     loader = DataLoader()
     manager = InventoryManager(loader, sources=[str(inventory)])
     variables = VariableManager(loader, manager)
-    found = []
+    result = []
     for host in manager.get_hosts(group) if group in manager.groups else []:
-        known = variables.get_vars(host=host)
-        templar = Templar(loader, variables=known)
+        host_vars = variables.get_vars(host=host)
+        templar = Templar(loader, variables=host_vars)
         prefixes = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_network")
-        wanted = [name for name in known if name.startswith(prefixes)]
-        own = {name: templar.template(known[name]) for name in wanted}
-        found.append(instances.Instance(host.name, {**own, "redis_instance": ""}))
-    return found
+        wanted = [name for name in host_vars if name.startswith(prefixes)]
+        connection_vars = {name: templar.template(host_vars[name]) for name in wanted}
+        result.append(instances.Instance(host.name, {**connection_vars, "redis_instance": ""}))
+    return result
 
 
 def prepare(instance):
-    """Install the tools, make the pool and a key."""
+    """Install the tools and create the pool directory and the signing key."""
     instance.run(TOOLS)
 
 
 def serve(instance, bind="127.0.0.1"):
-    """Serve /srv/archive: to the host alone, or by 0.0.0.0 to the others of its network."""
+    """Serve /srv/archive over HTTP. Bind to 0.0.0.0 to allow access from other hosts."""
     instance.run(SERVE.replace("BIND", bind))
 
 
 def publish(instance, suite):
-    """Write and sign the lists of what is in the pool."""
+    """Generate and sign the package index."""
     instance.run(LISTS.replace("SUITE", suite))
 
 
 def fetch_key(instance, name):
-    """Keep the key, armoured, in the lab's folder, where the inventories find it."""
+    """Save the ASCII-armored public key as lab/.state/`name`, which the inventories refer to."""
     key = instances.ROOT / "lab/.state" / name
     key.write_text(instance.run("cat /root/archive.gpg") + "\n", encoding="utf-8")
 
 
 def pipe(instance, command, data=b""):
-    """Run a command as root with bytes on its input. Returns its output as bytes, which `run` cannot."""
+    """Run a command as root with `data` on stdin and return stdout as bytes. Raise RuntimeError if it fails."""
     host_vars = instance.vars
     ssh = [
         "ssh",

@@ -1,8 +1,9 @@
-"""A signed APT repository on a lab host, with the distribution's Redis under version numbers of our own.
+"""Build a signed APT repository on a lab host from the distribution's Redis packages, with custom version numbers.
 
-tests/support/archive.py INVENTORY VERSION [HOLE]     builds it, publishes VERSION, fetches the key
+Usage: tests/support/archive.py INVENTORY VERSION [CVE]
 
-The key goes to lab/.state/archive.asc. A HOLE, such as CVE-2026-81934, is one that the package does not name as closed.
+The public key is saved as lab/.state/archive.asc. The CVE ID, if given, is removed from the changelog so that the
+package appears unpatched.
 """
 
 import sys
@@ -15,7 +16,7 @@ set -eu
 work=$(mktemp -d)
 cd "$work"
 for package in redis-server redis-tools; do
-    # that of the distribution, before this repository has another one
+    # Save the original package before this repository offers a replacement.
     [ -e /srv/$package.deb ] || {
         ls /var/cache/apt/archives/${package}_*.deb > /dev/null 2>&1 || apt-get download -q $package
         cp "$(ls /var/cache/apt/archives/${package}_*.deb ./${package}_*.deb 2> /dev/null | head -1)" /srv/$package.deb
@@ -24,8 +25,8 @@ for package in redis-server redis-tools; do
     version=5:VERSION-1archive
     sed -i "s/^Version: .*/Version: $version/; s/\\(redis-tools (= \\)[^)]*/\\1$version/" $package/DEBIAN/control
     log=$package/usr/share/doc/$package/changelog.Debian.gz
-    [ -z "HOLE" ] || { zcat $log | sed 's/HOLE/a hole/' > changelog; gzip -nc changelog > $log; }
-    # the program differs as well, as another build's would: a few bytes after its end
+    [ -z "CVE_ID" ] || { zcat $log | sed 's/CVE_ID/a bug/' > changelog; gzip -nc changelog > $log; }
+    # Append a few bytes so that the executable differs, as it would in another build.
     [ $package != redis-tools ] || echo VERSION >> $package/usr/bin/redis-check-rdb
     dpkg-deb --root-owner-group -Znone --build $package /srv/archive/pool/${package}_VERSION-1archive.deb > /dev/null
 done
@@ -33,18 +34,18 @@ rm -r "$work"
 """
 
 
-def publish(instance, version, hole=""):
-    """Put a version into the repository of a host; its changelog does not name the hole."""
-    instance.run(REPACK.replace("VERSION", version).replace("HOLE", hole))
+def publish(instance, version, cve=""):
+    """Add a version to the host's repository. `cve` is removed from its changelog."""
+    instance.run(REPACK.replace("VERSION", version).replace("CVE_ID", cve))
     apt_archive.publish(instance, "stable")
 
 
-def main(inventory, version, hole=""):
+def main(inventory, version, cve=""):
     machines = {instance.address: instance for instance in instances.read(inventory).values()}
     for instance in machines.values():
         apt_archive.prepare(instance)
         apt_archive.serve(instance)
-        publish(instance, version, hole)
+        publish(instance, version, cve)
         apt_archive.fetch_key(instance, "archive.asc")
 
 

@@ -1,17 +1,17 @@
-"""The arguments of every process while something runs: what a secret must not be among."""
+"""Record the command lines of all processes, so that tests can check them for secrets."""
 
 from pathlib import Path
 
 from background import Background
 
-# A process that has just been forked has the arguments of its parent, until it becomes what it is for.
+# Sample each process several times: after fork(), it has its parent's arguments until it calls exec().
 LOOKS = 20
 
 
 class Arguments(Background):
-    """Looks until the block ends, here and on the hosts of the lab, whose processes this machine sees among its own.
+    """Polls /proc during a `with` block. This includes the processes of the lab hosts, which are containers.
 
-    `seen` are the command lines, their words divided by blanks.
+    `seen` is the set of command lines, with arguments joined by spaces.
     """
 
     def __init__(self):
@@ -19,17 +19,17 @@ class Arguments(Background):
         self.seen = set()
 
     def _run(self):
-        looks: dict = {}
+        sample_counts: dict = {}
         while not self._stop.wait(0.01):
-            there = [path for path in Path("/proc").iterdir() if path.name.isdigit()]
-            looks = {path.name: looks.get(path.name, 0) + 1 for path in there}
-            for path in there:
-                if looks[path.name] <= LOOKS:
+            processes = [path for path in Path("/proc").iterdir() if path.name.isdigit()]
+            sample_counts = {path.name: sample_counts.get(path.name, 0) + 1 for path in processes}
+            for path in processes:
+                if sample_counts[path.name] <= LOOKS:
                     self._read(path)
 
     def _read(self, path):
         try:
             words = (path / "cmdline").read_bytes().rstrip(b"\0").split(b"\0")
-        except OSError:  # it has ended
+        except OSError:  # The process has exited.
             return
         self.seen.add(b" ".join(words).decode(errors="replace"))

@@ -1,10 +1,10 @@
-"""Something that goes on in a thread for as long as a block lasts."""
+"""Base class for work that runs in a thread during a `with` block."""
 
 import threading
 
 
 class Background:
-    """Runs `_run`, which ends when `self._stop` is set, as it is at the end of the block."""
+    """Subclasses implement `_run`, which must return when `self._stop` is set at the end of the block."""
 
     def __init__(self):
         self._stop = threading.Event()

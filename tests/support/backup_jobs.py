@@ -1,4 +1,4 @@
-"""The job of a unit of backups of Citus, with a repository and a server that are none."""
+"""A Citus backup job with a fake repository and a fake database connection."""
 
 import contextlib
 import types
@@ -28,12 +28,12 @@ TOLD = {
 
 
 class Job(jobs.Job):
-    """It remembers, locks and reads requests as the real one; its server gives a connection that does nothing."""
+    """Uses the real code for state files, locks and requests. database() yields a stub connection."""
 
-    def __init__(self, folder, repository, verb="full", **declared):
+    def __init__(self, folder, repository, verb="full", **overrides):
         (folder / "state").mkdir(exist_ok=True)
-        told = {**TOLD, "stanza": repository.stanza, "data_dir": str(folder / "data"), **declared}
-        super().__init__(told, str(folder), str(folder / "state"))
+        settings = {**TOLD, "stanza": repository.stanza, "data_dir": str(folder / "data"), **overrides}
+        super().__init__(settings, str(folder), str(folder / "state"))
         self.pgbackrest, self.verb = repository, verb
 
     @contextlib.contextmanager

@@ -1,4 +1,4 @@
-"""The backups of an instance, as tests see them: its units, run on its host, and what the store has of them."""
+"""Run the backup units of a Redis instance on its host, and inspect the repository."""
 
 import json
 import re
@@ -12,7 +12,7 @@ STATE = "/var/lib/cistern/redis-backup"
 
 
 class Backups:
-    """`unit` is the name of its units without the verb, `state` the folder of what they remember."""
+    """The backup units of one instance. `unit` is their name prefix and `state` is their state directory."""
 
     def __init__(self, instance, store):
         self.instance, self.store = instance, store
@@ -22,12 +22,12 @@ class Backups:
         self.repository = instance.vars["redis_backup"]["repository"]
 
     def run(self, verb, fails=False):
-        """Run a verb to its end, and return its result."""
-        done = self.sh(f"systemctl start {self.unit}@{verb} 2> /dev/null; echo $?; cat {self.state}/{verb}.json")
-        code, _, result = done.partition("\n")
-        found = json.loads(result)
-        assert (code != "0") == fails == (not found["ok"]), done
-        return found
+        """Run a job to completion and return its JSON result. Assert that it fails exactly if `fails` is set."""
+        output = self.sh(f"systemctl start {self.unit}@{verb} 2> /dev/null; echo $?; cat {self.state}/{verb}.json")
+        code, _, result = output.partition("\n")
+        parsed = json.loads(result)
+        assert (code != "0") == fails == (not parsed["ok"]), output
+        return parsed
 
     def begin(self, verb):
         self.sh(f"systemctl start --no-block {self.unit}@{verb}")
@@ -40,8 +40,8 @@ class Backups:
             f"exec systemctl kill --signal=KILL {self.unit}@take; sleep .02; done; exit 1"
         )
 
-    def idle(self, seconds=60):
-        """Wait until no unit of the instance runs."""
+    def wait_until_idle(self, seconds=60):
+        """Wait until none of the instance's backup units is starting or stopping."""
         command = f"systemctl list-units --no-legend --plain --state=activating,deactivating '{self.unit}*'; true"
         wait_for(lambda: not self.sh(command), seconds)
 
@@ -54,26 +54,26 @@ class Backups:
     def facts(self):
         return json.loads(self.sh(f"cat {self.state}/facts.json"))
 
-    def left(self):
-        """Return what runs have left: copies on the host, and locks in the store."""
+    def leftovers(self):
+        """Return the working directories on the host and the repository locks that jobs have left behind."""
         return [
             *self.sh(f"cd {self.state}; ls -d copy verify source restore 2> /dev/null || true").split(),
-            *self.in_store("locks"),
+            *self.list_repository_files("locks"),
         ]
 
     def snapshots(self):
-        return self.in_store("snapshots")
+        return self.list_repository_files("snapshots")
 
-    def in_store(self, folder):
-        """Return the names of the files below a folder of the repository, read in the store itself."""
+    def list_repository_files(self, folder):
+        """Return the file names in a repository directory, read directly from the SFTP or S3 storage."""
         if self.repository.startswith("sftp:"):
             return sorted(faults.inside(self.store, f"ls {self.repository.split(':', 2)[2]}/{folder}").split())
         host, bucket, prefix = self.repository.removeprefix("s3:http://").split("/", 2)
         with urllib.request.urlopen(
             f"http://{host}/{bucket}?list-type=2&prefix={prefix}/{folder}/", timeout=20
-        ) as answer:
-            found = ElementTree.fromstring(answer.read())
-        return sorted(each.text for each in found.iter() if each.tag.endswith("}Key"))
+        ) as response:
+            listing = ElementTree.fromstring(response.read())
+        return sorted(each.text for each in listing.iter() if each.tag.endswith("}Key"))
 
 
 def primary(cache):
@@ -82,12 +82,12 @@ def primary(cache):
 
 
 def replicas(cache):
-    """Return the replicas, in the order in which they are elected."""
+    """Return the replicas in the order in which they are chosen for a backup."""
     return [cache[name] for name in sorted(cache) if cache[name].role() == "slave"]
 
 
 def in_line(cache):
-    """Whether there is one primary, and the others have their link to it."""
+    """Return whether there is exactly one primary and all other instances replicate from it."""
     roles = [instance.role() for instance in cache.values()]
     if sorted(roles) != ["master", *["slave"] * (len(cache) - 1)]:
         return False

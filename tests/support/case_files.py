@@ -1,4 +1,4 @@
-"""The cases of a decision: the YAML files of a folder below tests/unit/cases, read in one way."""
+"""Load and validate the YAML test cases in a directory below tests/unit/cases."""
 
 import difflib
 from pathlib import Path
@@ -11,9 +11,10 @@ FOLDER = ROOT / "tests/unit/cases"
 
 
 class Cases:
-    """Those of a folder like `redis/instance`. A case has no other keys than these: one that is misspelt says nothing.
+    """The case files of a directory such as `redis/instance`. Unknown keys fail the test, which catches typos.
 
-    What `entries` names is a mapping of names, as `hosts`, with the keys that each of its entries may have.
+    `keys` are the allowed top-level keys. Each keyword argument, such as `hosts`, allows a top-level mapping of named
+    entries and lists the keys that these entries may have.
     """
 
     def __init__(self, folder, *keys, **entries):
@@ -24,22 +25,22 @@ class Cases:
         return len(self.paths)
 
     def each(self, test):
-        """Run a test with the path of each of them."""
+        """Parametrize a test with the `path` of each case file."""
         return pytest.mark.parametrize("path", self.paths, ids=lambda path: path.stem)(test)
 
     def read(self, path):
-        """Return a case by its file, or by the file's name."""
+        """Return a case, given its Path or its file name without the extension."""
         path = FOLDER / self.folder / f"{path}.yml" if isinstance(path, str) else path
         case = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader) or {}
-        wrong = list(self._wrong(case))
-        if wrong:
-            pytest.fail("\n".join(f"{path.relative_to(ROOT)}: {text}" for text in wrong), pytrace=False)
+        errors = list(self._find_errors(case))
+        if errors:
+            pytest.fail("\n".join(f"{path.relative_to(ROOT)}: {text}" for text in errors), pytrace=False)
         return case
 
     def read_all(self):
         return {path.stem: self.read(path) for path in self.paths}
 
-    def _wrong(self, case):
+    def _find_errors(self, case):
         yield from _unknown(case, self.keys, f"a case of {self.folder}")
         for name in [name for name in self.entries if isinstance(case, dict) and isinstance(case.get(name), dict)]:
             for entry, keys in case[name].items():
@@ -47,11 +48,11 @@ class Cases:
                     yield from _unknown(keys, self.entries[name], f"an entry of {name}", f"{name}: {entry}: ")
 
 
-def _unknown(found, keys, whose, where=""):
-    if not isinstance(found, dict):
-        yield f"{where}must be a mapping; {whose} has {', '.join(sorted(keys))}"
+def _unknown(mapping, keys, description, where=""):
+    if not isinstance(mapping, dict):
+        yield f"{where}must be a mapping; {description} has {', '.join(sorted(keys))}"
         return
-    for key in [key for key in found if key not in keys]:
+    for key in [key for key in mapping if key not in keys]:
         nearest = difflib.get_close_matches(str(key), keys, n=1)
-        meant = f", meant is perhaps {nearest[0]}" if nearest else ""
-        yield f"{where}unknown key {key}{meant}; {whose} has {', '.join(sorted(keys))}"
+        suggestion = f", meant is perhaps {nearest[0]}" if nearest else ""
+        yield f"{where}unknown key {key}{suggestion}; {description} has {', '.join(sorted(keys))}"

@@ -1,4 +1,4 @@
-"""Certificates that a test shows to a node, made on this machine and gone with their folder."""
+"""Create CAs and short-lived certificates for tests."""
 
 import datetime
 import ipaddress
@@ -13,14 +13,14 @@ NODE = "citus-node"
 
 
 class Authority:
-    """A CA that signs: one of a folder, or one that nobody knows."""
+    """A certificate authority, either loaded from a directory or newly generated."""
 
     def __init__(self, key, certificate):
         self.key, self.certificate = key, certificate
 
     @classmethod
     def of_folder(cls, folder, passphrase):
-        """Return the CA whose key lies there, or None where it is kept elsewhere."""
+        """Load ca.key and ca.crt from a directory. Return None if either file is missing."""
         key, certificate = Path(folder, "ca.key"), Path(folder, "ca.crt")
         if not key.is_file() or not certificate.is_file():
             return None
@@ -32,7 +32,7 @@ class Authority:
 
     @classmethod
     def unknown(cls, called="CA of the Citus nodes"):
-        """Return one of a new key, by default of the same name as that of the role."""
+        """Return a new CA that no host trusts. By default it has the same name as the Citus role's CA."""
         key, name = ec.generate_private_key(ec.SECP256R1()), _name(called)
         return cls(key, _built(name, name, key.public_key(), -HOUR, HOUR, True).sign(key, hashes.SHA256()))
 
@@ -40,9 +40,9 @@ class Authority:
         return self.certificate.public_bytes(serialization.Encoding.PEM).decode("ascii")
 
     def certificate_for(self, folder, name=NODE, since=-HOUR, until=HOUR, address=None):
-        """Return what libpq takes to show a certificate of this name that holds from and to those times from now.
+        """Issue a certificate into a new directory and return the libpq options {sslcert, sslkey}.
 
-        One of a server names its address too.
+        `since` and `until` are timedeltas from now. Server certificates need `address` as a subject alternative name.
         """
         key = ec.generate_private_key(ec.SECP256R1())
         builder = _built(_name(name), self.certificate.subject, key.public_key(), since, until, False)
@@ -65,7 +65,7 @@ def _name(text):
     return x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, text)])
 
 
-def _built(subject, issuer, key, since, until, signs):
+def _built(subject, issuer, key, since, until, is_ca):
     now = datetime.datetime.now(datetime.timezone.utc)
     return (
         x509.CertificateBuilder()
@@ -75,5 +75,5 @@ def _built(subject, issuer, key, since, until, signs):
         .serial_number(x509.random_serial_number())
         .not_valid_before(now + since)
         .not_valid_after(now + until)
-        .add_extension(x509.BasicConstraints(ca=signs, path_length=None), critical=True)
+        .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), critical=True)
     )

@@ -1,4 +1,4 @@
-"""The tables of the chat application on a Citus cluster: made as its own migration makes them, and what is in them."""
+"""Create and inspect the chat application's tables on a Citus cluster."""
 
 import instances
 
@@ -25,6 +25,6 @@ def is_stand_in(coordinator):
 
 
 def migrate(coordinator):
-    """Make the application's tables, as its own migration does."""
+    """Create the application's tables from its schema file."""
     with coordinator.connect() as connection:
         connection.execute(SCHEMA.read_text(encoding="utf-8"))

@@ -1,4 +1,4 @@
-"""People who chat on the example application while something happens to it."""
+"""Simulated users of the example chat application, for tests under load."""
 
 import asyncio
 import time
@@ -8,16 +8,16 @@ from people import client_of, load
 
 
 class Chatting(Background):
-    """Pairs of users write and read meanwhile, through all these hosts; each answer is held against what was written.
+    """Pairs of users exchange messages through all `urls` during a `with` block, and verify every response.
 
-    The block ends with what went wrong: an answer that is not right, or none. `states` are what /health of each host
-    has said, as [(since, status)].
+    Leaving the block raises the first wrong or missing response as an error. `states` is the history of each host's
+    /health status, as {url: [(monotonic start time, status)]}.
     """
 
     def __init__(self, urls, pairs=8, pause=0.1, health_interval=0.05):
         super().__init__()
         self.health_interval = health_interval
-        self.pause = pause  # seconds that each of them takes after every answer
+        self.pause = pause  # seconds that each user waits after a response
         self.urls, self.number, self.pairs, self.lost, self.error = urls, pairs, [], [], None
         self.states = {url: [] for url in urls}
 
@@ -27,22 +27,22 @@ class Chatting(Background):
             raise self.error
 
     def reads(self):
-        """Return how often the pair has read that did so least."""
+        """Return the lowest number of reads that any pair has completed."""
         return min((len(pair.reads) for pair in self.pairs), default=0)
 
-    def go_on(self, more=6, seconds=120):
-        """Wait until each pair has read so often again."""
-        wanted, until = self.reads() + more, time.monotonic() + seconds
+    def wait_for_reads(self, more=6, seconds=120):
+        """Wait until the slowest pair has completed `more` additional reads."""
+        wanted, deadline = self.reads() + more, time.monotonic() + seconds
         while self.reads() < wanted:
-            assert not self.error and time.monotonic() < until, f"{self.reads()} of {wanted} reads: {self.error!r}"
+            assert not self.error and time.monotonic() < deadline, f"{self.reads()} of {wanted} reads: {self.error!r}"
             time.sleep(0.05)
 
     def status(self):
-        """Return what the hosts say now, each status once."""
+        """Return the set of the hosts' current health statuses."""
         return {states[-1][1] for states in self.states.values() if states}
 
     def spent(self, status):
-        """Return for how many seconds the host that had it longest has had a status."""
+        """Return the longest total time, in seconds, that any host has reported this status."""
         now = time.monotonic()
         return max(
             sum(
@@ -56,24 +56,24 @@ class Chatting(Background):
     def _run(self):
         try:
             asyncio.run(self._chat())
-        except BaseException as error:  # it belongs to the test
+        except BaseException as error:  # __exit__() raises it in the test's thread.
             self.error = error
 
     async def _chat(self):
         async with client_of(*self.urls) as client, load(client, self.number, pause=self.pause) as self.pairs:
-            looks = [asyncio.create_task(self._look(url)) for url in self.urls]
+            pollers = [asyncio.create_task(self._poll_health(url)) for url in self.urls]
             while not self._stop.is_set():
                 await asyncio.sleep(0.05)
-            for look in looks:
-                look.cancel()
+            for poller in pollers:
+                poller.cancel()
         async with client_of(*self.urls) as client:
             for pair in self.pairs:
                 for user in pair.users:
                     user.client = client
                 self.lost += await pair.lost()
 
-    async def _look(self, url):
-        # one that is restarted ends the connections that are idle
+    async def _poll_health(self, url):
+        # A restart of the application closes idle connections.
         async with client_of(url, url) as client:
             while True:
                 state = (await client.get("/health")).json()["status"]

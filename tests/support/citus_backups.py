@@ -1,4 +1,4 @@
-"""The backups of a node of Citus, as tests see them: its programs, run on its host, and what the store has."""
+"""Run the backup units of a Citus node on its host, and inspect the repository."""
 
 import contextlib
 import json
@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import faults
 
 STATE = "/var/lib/cistern/citus-backup"
-# The object store as the machine that has it reaches it.
+# The address of the object store on its own host.
 STORE = "http://127.0.0.1:5000"
 
 
@@ -18,14 +18,14 @@ class Backups:
         self.unit, self.state = f"cistern-citus-backup-{cluster}", f"{STATE}/{cluster}"
 
     def run(self, verb, fails=False):
-        """Run a verb to its end, and return its result."""
-        ends = f"while [ $(systemctl is-active {self.unit}@{verb}) = deactivating ]; do sleep .2; done"
+        """Run a job to completion and return its JSON result. Assert that it fails exactly if `fails` is set."""
+        wait_until_stopped = f"while [ $(systemctl is-active {self.unit}@{verb}) = deactivating ]; do sleep .2; done"
         start = f"systemctl start {self.unit}@{verb} 2> /dev/null; echo $?; cat {self.state}/{verb}.json"
-        done = faults.inside(self.node, f"{ends}; {start}")
-        code, _, result = done.partition("\n")
-        found = json.loads(result)
-        assert (code != "0") == fails == (not found["ok"]), done
-        return found
+        output = faults.inside(self.node, f"{wait_until_stopped}; {start}")
+        code, _, result = output.partition("\n")
+        parsed = json.loads(result)
+        assert (code != "0") == fails == (not parsed["ok"]), output
+        return parsed
 
     @contextlib.contextmanager
     def watching_for(self, state):
@@ -38,14 +38,14 @@ class Backups:
 
 
 class Store:
-    """The objects of the repository; `instance` is the machine that keeps them."""
+    """The objects of the S3 repository. `instance` is the host that runs the object store."""
 
     def __init__(self, instance, repository):
         self.instance = instance
         self.bucket, self.path = repository["s3-bucket"], repository["path"].strip("/")
 
     def objects(self, folder):
-        """Return {name: size} of what is below a folder of the repository, the first thousand."""
+        """Return {name: size in bytes} of the first 1,000 objects below a repository directory."""
         listed = self._python(f"read('{STORE}/{self.bucket}?list-type=2&prefix={self.path}/{folder}').decode()")
         found = re.findall(r"<Key>([^<]+)</Key>.*?<Size>(\d+)</Size>", listed, re.DOTALL)
         return {name: int(size) for name, size in found}
@@ -57,7 +57,7 @@ class Store:
         program = f"""
 import sys
 from urllib.request import Request, urlopen
-# it asks who somebody is, and believes it
+# The server requires an Authorization header but does not verify it.
 who = {{"Authorization": "AWS4-HMAC-SHA256 Credential=x/20260101/x/s3/aws4_request", "Content-Type": "a/b"}}
 read = lambda where: urlopen(Request(where, headers=who)).read()
 sys.stdout.write(str({expression}))

@@ -1,7 +1,7 @@
-"""Writes to a Citus cluster as an application makes them, and the account: what was acknowledged, and is it there.
+"""A write workload for Citus that verifies that every acknowledged row exists.
 
-Each row has a number of its own. One whose reply was lost may be there or not: it counts as an error, and the next
-attempt has the next number.
+Each row has a unique number. A write whose reply was lost may or may not have been committed, so it counts as an error
+and its number is not reused.
 """
 
 import contextlib
@@ -12,19 +12,19 @@ import psycopg
 from write_ledger import longest_gap
 
 CONVERSATIONS = 64
-# A connection is made anew after so many writes, so that each change of a certificate or a password is noticed.
+# Reconnect regularly, so that a broken certificate or password change causes errors.
 AT_ONCE = 20
-ROOM = 10**9  # numbers of one run
+ROOM = 10**9  # the range of row numbers reserved for one run
 
 
 class Load:
-    """Writers until the block ends. `place` is what psycopg connects to, over TLS as the application's role."""
+    """Writes `rate` rows per second during a `with` block. `connection_options` are passed to psycopg.connect()."""
 
-    def __init__(self, place, writers=3, rate=60):
-        self.place, self.interval = place, writers / rate
+    def __init__(self, connection_options, writers=3, rate=60):
+        self.connection_options, self.interval = connection_options, writers / rate
         self.first = int(time.time()) * ROOM
-        self.errors = []  # (seconds since the beginning, what the library says)
-        self.acknowledged = {}  # number: when
+        self.errors = []  # (seconds since the start, error message)
+        self.acknowledged = {}  # {row number: monotonic time}
         self.began = self.ended = None
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=self._write, args=[each], daemon=True) for each in range(writers)]
@@ -49,7 +49,7 @@ class Load:
             sent = time.monotonic()
             try:
                 if connection is None:
-                    connection = psycopg.connect(**self.place)
+                    connection = psycopg.connect(**self.connection_options)
                 connection.execute(
                     "INSERT INTO messages (conversation_id, message_id, sender_id, body) VALUES (%s, %s, %s, 'load')",
                     (number % CONVERSATIONS + 1, number, writer),
@@ -65,16 +65,16 @@ class Load:
             connection.close()
 
     def wait_steady(self, writes=20, within=60):
-        """Wait until so many more writes were acknowledged."""
-        goal, until = len(self.acknowledged) + writes, time.monotonic() + within
+        """Wait until `writes` more writes are acknowledged. Raise TimeoutError after `within` seconds."""
+        goal, deadline = len(self.acknowledged) + writes, time.monotonic() + within
         while len(self.acknowledged) < goal:
-            if time.monotonic() > until:
+            if time.monotonic() > deadline:
                 raise TimeoutError(f"no steady load within {within} s; errors: {self.errors[-3:]}")
             time.sleep(0.05)
 
     def missing(self):
-        """Return the numbers that were acknowledged and are not there."""
-        with psycopg.connect(**self.place) as connection:
+        """Return the numbers of the acknowledged rows that do not exist."""
+        with psycopg.connect(**self.connection_options) as connection:
             found = connection.execute(
                 "SELECT message_id FROM messages WHERE message_id BETWEEN %s AND %s", (self.first, self.first + ROOM)
             )
@@ -92,7 +92,7 @@ class Load:
 
 
 def prepare(connection):
-    """Make the conversations that the writers write into."""
+    """Create the conversations that the workload's messages refer to."""
     rows = ", ".join(f"({number})" for number in range(1, CONVERSATIONS + 1))
     connection.execute(f"INSERT INTO conversations (conversation_id) VALUES {rows} ON CONFLICT DO NOTHING")
 

@@ -1,4 +1,4 @@
-"""Load on a Redis Cluster, by a client that finds its way by itself, and the account of it for each range of slots."""
+"""A Redis Cluster workload that measures write gaps separately for each range of slots."""
 
 import dataclasses
 import itertools
@@ -18,9 +18,9 @@ SLOTS = 16384
 
 
 class Client(RedisCluster):
-    """One that knows the commands from the first of its process.
+    """A cluster client that caches the COMMAND reply for the whole process.
 
-    Each would ask for them, and reading that answer holds up all other threads, as if their servers were silent.
+    Parsing that reply for every new client would stall the other threads, which would look like a server outage.
     """
 
     _commands = None
@@ -31,9 +31,9 @@ class Client(RedisCluster):
 
 
 class ClusterLoad(Load):
-    """Writers and a reader on a cluster, whose `nodes` are (address, port); each client begins at another one.
+    """Writers and a reader on a cluster. `nodes` is [(address, port)]; each client starts from a random node.
 
-    `parts` are {slot: the part of the slots that it is accounted to}, as a new cluster shares them where left out.
+    `parts` maps each slot to the slot range in which its gaps are measured. The default is three equal ranges.
     """
 
     def __init__(self, nodes, password, parts=None, **options):
@@ -42,10 +42,10 @@ class ClusterLoad(Load):
         self.parts = parts or {slot: slot * 3 // SLOTS for slot in range(SLOTS)}
 
     def client(self, patience=PATIENCE):
-        """Return a client of its own; what it does not repeat by itself is an attempt that is counted."""
-        some = random.sample(self.nodes, len(self.nodes))
+        """Return a new client without retries, so that every failed attempt is counted."""
+        shuffled = random.sample(self.nodes, len(self.nodes))
         return Client(
-            startup_nodes=[ClusterNode(*each) for each in some],
+            startup_nodes=[ClusterNode(*each) for each in shuffled],
             username=self.user,
             password=self.password,
             decode_responses=True,
@@ -58,7 +58,7 @@ class ClusterLoad(Load):
         )
 
     def numbers(self, writer):
-        """Yield those of each part in turn: by chance alone twenty keys in a row miss one, which looks like a gap."""
+        """Yield key numbers that cycle through the slot ranges. Random keys could skip a range and look like a gap."""
         numbers = super().numbers(writer)
         for part in itertools.cycle({*self.parts.values()}):
             yield next(n for n in numbers if self.part_of(writer, n) == part)
@@ -71,29 +71,29 @@ class ClusterLoad(Load):
         self._stop.wait(random.uniform(0.02, 0.05))
 
     def verify(self, within=30):
-        """Ask the cluster for every write that was acknowledged; returns those that it does not have."""
+        """Return the acknowledged writes that are missing from the cluster."""
         self._lost = self.missing(self.run, [write for each in self.writes for write in each], within)
         return self._lost
 
     def missing(self, run, writes, within=30):
-        """Return those writes of a load that the cluster does not have."""
-        until = time.monotonic() + within
+        """Return the given writes that are missing from the cluster. Retry errors for `within` seconds."""
+        deadline = time.monotonic() + within
         while True:
             try:
                 client, lost = self.client(patience=5), []
-                for some in batches(writes, 500):
-                    answers = client.mget_nonatomic([write.key(run) for write in some])
-                    lost += [write for write, answer in zip(some, answers, strict=True) if answer != str(write.n)]
+                for batch in batches(writes, 500):
+                    values = client.mget_nonatomic([write.key(run) for write in batch])
+                    lost += [write for write, value in zip(batch, values, strict=True) if value != str(write.n)]
                 return lost
             except (redis.RedisError, RedisClusterException, OSError):
-                if time.monotonic() > until:
+                if time.monotonic() > deadline:
                     raise
                 time.sleep(0.2)
 
     def gaps(self):
-        """Return each time in which no write of one part of the slots was acknowledged, and when it began.
+        """Return (duration, start time) of each interval without an acknowledged write in a slot range.
 
-        They are counted from the first write on: a client takes its time to learn of the cluster.
+        Measurement starts at the first write, because clients need time to discover the cluster.
         """
         writes = list(itertools.chain(*self.writes))
         began, ended = min((write.at for write in writes), default=self.began), self.ended or time.monotonic()
@@ -103,7 +103,7 @@ class ClusterLoad(Load):
         return [gap for each in times.values() for gap in gaps(each, began, ended)]
 
     def result(self):
-        """Return the account; its longest gap is that of a part of the slots."""
+        """Return the Result, with the longest write gap of any slot range."""
         gap, when = max(self.gaps())
         return dataclasses.replace(super().result(), longest_write_gap=gap, gap_began=when - self.began)
 

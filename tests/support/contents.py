@@ -1,4 +1,4 @@
-"""All that a server holds: each key with its value, as its type is read, and when it expires."""
+"""Populate a Redis server, and dump its keys with their values and expiry times."""
 
 import os
 
@@ -14,43 +14,43 @@ PAGE = 1000
 
 
 def contents(client):
-    """Return {(database, key): (value, when it expires in milliseconds since the epoch)} from Redis 7.0 on."""
-    found = {}
+    """Return {(database, key): (value, expiry time in milliseconds since the epoch)}. Requires Redis 7.0."""
+    dump = {}
     for name in client.info("keyspace"):
         number = int(name[2:])
         client.execute_command("SELECT", number)
         keys = list(client.scan_iter(count=PAGE))
-        kinds = _together(client, [("TYPE", key) for key in keys])
-        values = _together(client, [_read(kind, key) for kind, key in zip(kinds, keys)])
-        ends = _together(client, [("PEXPIRETIME", key) for key in keys])
-        values = [_scored(value) if kind == "zset" else value for kind, value in zip(kinds, values)]
-        found.update({(number, key): (value, end) for key, value, end in zip(keys, values, ends)})
+        types = _together(client, [("TYPE", key) for key in keys])
+        values = _together(client, [_read(kind, key) for kind, key in zip(types, keys)])
+        expiry_times = _together(client, [("PEXPIRETIME", key) for key in keys])
+        values = [_scored(value) if kind == "zset" else value for kind, value in zip(types, values)]
+        dump.update({(number, key): (value, expiry) for key, value, expiry in zip(keys, values, expiry_times)})
     client.execute_command("SELECT", 0)
-    return found
+    return dump
 
 
 def _read(kind, key):
-    command, *more = READS[kind]
-    return command, key, *more
+    command, *arguments = READS[kind]
+    return command, key, *arguments
 
 
 def _scored(value):
-    """Return members with their scores as numbers, which a newer server spells otherwise."""
+    """Return {member: score}. Scores are floats because Redis versions format them differently."""
     return {member: float(score) for member, score in zip(value[::2], value[1::2])}
 
 
 def _together(client, commands):
-    answers = []
+    replies = []
     for begin in range(0, len(commands), PAGE):
         pipeline = client.pipeline(transaction=False)
         for words in commands[begin : begin + PAGE]:
             pipeline.execute_command(*words)
-        answers += pipeline.execute()
-    return answers
+        replies += pipeline.execute()
+    return replies
 
 
 def fill(client, count):
-    """Put so many keys of every type into a server, half of them with a time to live, some in another database."""
+    """Write `count` keys of all types, half of them with a TTL, plus one key each in databases 0 and 3."""
     pipeline = client.pipeline(transaction=False)
     for number in range(count):
         kind, key = number % 6, f"user_profile:{number}"

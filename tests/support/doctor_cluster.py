@@ -1,4 +1,4 @@
-"""What the doctor is given of a Redis Cluster where all is well: three machines, on each a primary and a replica."""
+"""Doctor input for a healthy Redis Cluster: three machines, each with a primary and a replica."""
 
 import copy
 
@@ -7,7 +7,7 @@ from doctor_evidence import ADDRESSES, machine, redis
 
 HOSTS = [f"feed{number}" for number in range(1, 7)]
 PORTS = {host: 6379 if number < 3 else 6380 for number, host in enumerate(HOSTS)}
-# a replica stands beside another primary than its own
+# Each replica runs on a different machine than its primary.
 FOLLOWS = {"feed4": "feed2", "feed5": "feed3", "feed6": "feed1"}
 SLOTS = {"feed1": "0-5460", "feed2": "5461-10922", "feed3": "10923-16383"}
 ADDRESSES.update({host: f"192.0.2.2{number % 3 + 1}" for number, host in enumerate(HOSTS)})
@@ -18,26 +18,27 @@ def endpoint(host):
 
 
 def known(host):
-    """A node as each of them sees it; its id is `id-` and its host."""
-    of = FOLLOWS.get(host, "")
+    """Return a node's parsed CLUSTER NODES entry. Its ID is `id-<host>`."""
+    primary = FOLLOWS.get(host, "")
     return {
-        "endpoint": endpoint(host), "flags": ["slave" if of else "master"], "of": f"id-{of}" if of else "",
-        "epoch": int((of or host)[-1]), "linked": True, "slots": [SLOTS[host]] if host in SLOTS else [],
+        "endpoint": endpoint(host), "flags": ["slave" if primary else "master"],
+        "of": f"id-{primary}" if primary else "",
+        "epoch": int((primary or host)[-1]), "linked": True, "slots": [SLOTS[host]] if host in SLOTS else [],
     }  # fmt: skip
 
 
 def instance(host):
-    """Return (what is wanted, what was reported) of an instance."""
-    like = "redis2" if host in FOLLOWS else "redis1"
-    want, have = copy.deepcopy(redis(like))
-    of_server, reported = doctor_evidence.server(host, PORTS[host], "server")
-    want.update(of_server, deployment="feed", mode="cluster")
+    """Return (expected state, probe evidence) for an instance."""
+    template_host = "redis2" if host in FOLLOWS else "redis1"
+    want, have = copy.deepcopy(redis(template_host))
+    expected_server, reported = doctor_evidence.server(host, PORTS[host], "server")
+    want.update(expected_server, deployment="feed", mode="cluster")
     have.update(reported)
     for info in (have["info"], have["later"]):
         if host in FOLLOWS:
             info.update(master_host=ADDRESSES[FOLLOWS[host]], master_port=PORTS[FOLLOWS[host]])
         else:
-            follower = next(each for each, of in FOLLOWS.items() if of == host)
+            follower = next(each for each, primary in FOLLOWS.items() if primary == host)
             del info["slave1"]
             info["slave0"] = f"ip={ADDRESSES[follower]},port={PORTS[follower]},state=online,offset=5000,lag=0"
     have["config"].update(
@@ -56,7 +57,7 @@ def instance(host):
 
 
 def usual():
-    """Return (want, evidence) of a cluster where all is well."""
+    """Return (expected state, probe evidence) for a healthy cluster."""
     want, _evidence = doctor_evidence.usual()
     nodes = [
         {
@@ -73,8 +74,8 @@ def usual():
     }  # fmt: skip
     want["hosts"], evidence = {}, {}
     for host in HOSTS:
-        of_redis, reported = instance(host)
-        want["hosts"][host] = {"machine": f"{ADDRESSES[host]} 22", "redis": of_redis}
+        expected_redis, reported = instance(host)
+        want["hosts"][host] = {"machine": f"{ADDRESSES[host]} 22", "redis": expected_redis}
         evidence[host] = {
             "machine": machine(["/var/lib/redis"]), "redis": reported, "clock": {"least": -0.5, "most": 0.5}
         }  # fmt: skip

@@ -1,4 +1,4 @@
-"""What the doctor is given of a deployment where all is well, and what it finds where some of that is changed."""
+"""Doctor input for a healthy deployment, and helpers that modify it and check the resulting findings."""
 
 import copy
 from pathlib import Path
@@ -30,7 +30,7 @@ def unit(pid=100):
 
 
 def server(host, port, kind):
-    """What Redis and Sentinel have in common."""
+    """Return the (expected state, probe evidence) that Redis and Sentinel have in common."""
     address = ADDRESSES[host]
     want = {
         "unit": f"redis-{kind}.service", "conf": f"/etc/redis/{'redis' if kind == 'server' else kind}.conf",
@@ -49,7 +49,7 @@ def server(host, port, kind):
 
 
 def info(host):
-    lead = host == "redis1"
+    is_primary = host == "redis1"
     return {
         "redis_version": "7.0.15", "used_cpu_sys": 1.0, "used_cpu_user": 1.0, "loading": 0,
         "used_memory": 64 << 20, "used_memory_rss": 70 << 20, "mem_fragmentation_ratio": 1.09, "maxmemory": 256 << 20,
@@ -58,14 +58,15 @@ def info(host):
         "total_commands_processed": 20000, "total_net_output_bytes": 2000000, "latest_fork_usec": 400,
         "rdb_last_bgsave_status": "ok", "rdb_changes_since_last_save": 3, "aof_enabled": 0,
         "aof_last_write_status": "ok", "aof_last_bgrewrite_status": "ok", "db0": "keys=1000,expires=1000,avg_ttl=9",
-        "role": "master" if lead else "slave", "connected_slaves": 2 if lead else 0, "master_repl_offset": 5000,
+        "role": "master" if is_primary else "slave", "connected_slaves": 2 if is_primary else 0,
+        "master_repl_offset": 5000,
         **(
             {
                 "min_slaves_good_slaves": 2,
                 "slave0": "ip=192.0.2.12,port=6379,state=online,offset=5000,lag=0",
                 "slave1": "ip=192.0.2.13,port=6379,state=online,offset=5000,lag=1",
             }
-            if lead
+            if is_primary
             else {
                 "master_host": "192.0.2.11", "master_port": 6379, "master_link_status": "up",
                 "master_sync_in_progress": 0, "master_last_io_seconds_ago": 1, "slave_repl_offset": 5000,
@@ -117,24 +118,25 @@ def machine(folders):
 
 
 def application():
-    ends = [f"{ADDRESSES[host]}:26379" for host in HOSTS]
+    endpoints = [f"{ADDRESSES[host]}:26379" for host in HOSTS]
     login = {"connects": True, "login": "accepted", "words": "", "ms": 0.3}
     return {
         "exists": True, "mode": "0600", "wrong_lines": [], "missing": [], "differs": [], "kind": "sentinel",
-        "shown": {"REDIS_SENTINELS": ",".join(ends), "REDIS_SENTINEL_MASTER": "cache"},
-        "url": "redis+sentinel://...", "sentinels": {end: {**login, "names": "192.0.2.11 6379"} for end in ends},
+        "shown": {"REDIS_SENTINELS": ",".join(endpoints), "REDIS_SENTINEL_MASTER": "cache"},
+        "url": "redis+sentinel://...",
+        "sentinels": {endpoint: {**login, "names": "192.0.2.11 6379"} for endpoint in endpoints},
         "redis": {"192.0.2.11 6379": {**login, "role": "master"}}, "replicas": {},
         "database": {"endpoint": "192.0.2.15 5432", "connects": True, "tls": "verified", "login": "accepted"},
     }  # fmt: skip
 
 
 def usual():
-    """Return (want, evidence) of a deployment where all is well."""
+    """Return (expected state, probe evidence) for a healthy deployment."""
     nodes = [
         {"host": host, "address": ADDRESSES[host], "port": 6379, "endpoint": f"{ADDRESSES[host]} 6379"}
         for host in HOSTS
     ]
-    ends = [{**node, "port": 26379, "endpoint": f"{node['address']} 26379"} for node in nodes]
+    sentinel_nodes = [{**node, "port": 26379, "endpoint": f"{node['address']} 26379"} for node in nodes]
     want = {
         "inventory": "-i inventories/staging",
         "limits": dict(LIMITS),
@@ -146,17 +148,22 @@ def usual():
         "deployments": {
             "cache": {
                 "name": "cache", "mode": "sentinel", "quorum": 2, "initial_primary": "redis1",
-                "initial": "192.0.2.11 6379", "nodes": nodes, "sentinels": ends,
+                "initial": "192.0.2.11 6379", "nodes": nodes, "sentinels": sentinel_nodes,
             }
         },
         "hosts": {},
     }  # fmt: skip
     evidence = {}
     for host in HOSTS:
-        (of_redis, redis_says), (of_sentinel, sentinel_says) = redis(host), sentinel(host)
-        want["hosts"][host] = {"machine": f"{ADDRESSES[host]} 22", "redis": of_redis, "sentinel": of_sentinel}
+        (expected_redis, redis_evidence), (expected_sentinel, sentinel_evidence) = redis(host), sentinel(host)
+        want["hosts"][host] = {
+            "machine": f"{ADDRESSES[host]} 22",
+            "redis": expected_redis,
+            "sentinel": expected_sentinel,
+        }
         evidence[host] = {
-            "machine": machine(["/var/lib/redis", "/var/log/redis"]), "redis": redis_says, "sentinel": sentinel_says,
+            "machine": machine(["/var/lib/redis", "/var/log/redis"]), "redis": redis_evidence,
+            "sentinel": sentinel_evidence,
         }  # fmt: skip
     want["hosts"]["watch1"] = {"machine": "192.0.2.14 22", "app": {"path": "/srv/app/.env"}}
     evidence["watch1"] = {"machine": machine(["/"]), "app": application()}
@@ -198,13 +205,13 @@ def without_gone(value):
     return {key: without_gone(item) for key, item in value.items() if item != "gone"}
 
 
-def judged(part, usual=usual):
+def judged(case, usual=usual):
     want, evidence = usual()
-    want, evidence = changed(want, part.get("want", {})), changed(evidence, part.get("have", {}))
+    want, evidence = changed(want, case.get("want", {})), changed(evidence, case.get("have", {}))
     untouched = copy.deepcopy((want, evidence))
-    found = doctor_judgement.judge(want, evidence)
+    findings = doctor_judgement.judge(want, evidence)
     assert (want, evidence) == untouched
-    return found, evidence
+    return findings, evidence
 
 
 def assert_finding(finding, message=(), evidence=(), evidence_count=None, **fields):
@@ -226,7 +233,7 @@ def assert_finding(finding, message=(), evidence=(), evidence_count=None, **fiel
 
 
 def of_redis(**info):
-    """What is the same in both samples of an instance."""
+    """Return an override that sets INFO fields in both samples of redis1."""
     return {"redis1": {"redis": {"info": info, "later": info}}}
 
 

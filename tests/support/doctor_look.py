@@ -1,4 +1,4 @@
-"""A run of the doctor on the hosts of a scenario."""
+"""Run the doctor playbook on a scenario's hosts."""
 
 import json
 
@@ -9,7 +9,7 @@ RELAXED_THRESHOLDS = dict.fromkeys(("ping_ms", "connect_ms", "slow_command_ms", 
 
 
 class Look:
-    """What a run of the doctor told: its exit code, its output, its document."""
+    """The result of a doctor run: exit code, terminal output and JSON document."""
 
     def __init__(self, code, output, document):
         self.code, self.output, self.document = code, output, document
@@ -22,13 +22,16 @@ class Look:
         return self.of("critical")
 
     def mend(self, name, host):
-        """Return the one command that is offered for a finding."""
-        [found] = [each["mend"] for each in self.document["findings"] if (each["id"], each["host"]) == (name, host)]
-        return found
+        """Return the suggested command for a finding, which must occur exactly once."""
+        [command] = [each["mend"] for each in self.document["findings"] if (each["id"], each["host"]) == (name, host)]
+        return command
 
 
-def look(playbook, inventory, path, options=(), *, hidden=(), **more):
-    """Run the doctor, whose document is to be at `path`. No password is in what it tells, nor a word of `hidden`."""
+def look(playbook, inventory, path, options=(), *, hidden=(), **extra_vars):
+    """Run the doctor with the given variables, write its JSON to `path` and return the report.
+
+    Assert that it changes nothing and that its output contains no password and none of the `hidden` strings.
+    """
     secrets = {
         value
         for group, role, prefix in (("redis", "redis", "redis_"), ("citus", "citus", "citus_"))
@@ -36,13 +39,13 @@ def look(playbook, inventory, path, options=(), *, hidden=(), **more):
         for name, value in host_vars.items()
         if name.endswith("_password")
     }
-    variables = {"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS, **more}
+    variables = {"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS, **extra_vars}
     path.unlink(missing_ok=True)
     process = playbook.start(variables, options, name="doctor")
     output = process.communicate(timeout=300)[0]
     assert path.exists(), output
     text = path.read_text(encoding="utf-8")
-    told = [secret for secret in {*secrets, *hidden} if secret in output or secret in text]
-    assert secrets and told == []
+    leaked = [secret for secret in {*secrets, *hidden} if secret in output or secret in text]
+    assert secrets and leaked == []
     assert "changed=0" in output and "changed=1" not in output
     return Look(process.returncode, output, json.loads(text))

@@ -1,6 +1,6 @@
-"""The machines of an inventory with all that runs on them, and who knocks at which of their doors.
+"""The machines of an inventory with their services, and the access checks to run against them.
 
-Each machine is asked once, with tests/support/doors_probe.py; what it found is looked at by many tests.
+tests/support/doors_probe.py runs once on each machine, and the tests share its results.
 """
 
 import base64
@@ -26,7 +26,7 @@ from peers import reached
 PROBE = Path(__file__).with_name("doors_probe.py")
 APP = {"app_env_path": "/srv/app/.env", "app_env_owner": "root"}
 WRONG = "not the password"
-# Who may be on a machine: what runs there, what runs anywhere, and whoever logs in to it.
+# The system users whose access is tested, in addition to the SSH user and the application's owner.
 USERS = (
     "nobody",
     "redis",
@@ -37,14 +37,14 @@ USERS = (
     "cistern-warm",
     "cistern-backup",
 )
-# Programs that have one user of the toolkit each, with what it must and what it must not. None would do harm.
+# The commands that each of the collection's ACL users must be allowed to run. All of them are harmless.
 MUST = {
     "cistern-exporter": [["PING"], ["INFO", "server"], ["SLOWLOG", "LEN"]],
     "cistern-report": [["PING"], ["INFO", "server"], ["SCAN", "0"], ["TYPE", "cistern:door"]],
     "cistern-warm": [["PING"]],
     "cistern-backup": [["PING"], ["INFO", "server"], ["RANDOMKEY"], ["TYPE", "cistern:door"]],
 }
-# Who takes the place of `default` where that is off, to replicas and Sentinels: nobody logs in as one by hand.
+# The users that replicas and Sentinels authenticate as when `default` is disabled.
 LINKS = {
     "cistern-replica": [["PING"], ["REPLCONF", "ACK", "0"], ["PSYNC", "?", "-1"]],
     "cistern-sentinel": [
@@ -62,11 +62,11 @@ MUST_NOT = [
     ["ACL", "LIST"],
     ["CLIENT", "LIST"],
 ]
-# Who copies a server may read what it has.
+# The backup user may read keys.
 READERS = ("cistern-backup",)
-# as the first word, or as all of them
+# Matched against the first word of a command and against the whole command.
 FORBIDDEN = {*(" ".join(words) for words in MUST_NOT), "ACL", "SENTINEL REMOVE cistern:door"}
-# asked of ACL DRYRUN, which does nothing
+# Only passed to ACL DRYRUN, which does not execute them.
 DANGEROUS = [
     *MUST_NOT,
     ["FLUSHALL"],
@@ -86,12 +86,12 @@ DANGEROUS = [
 
 
 def read(inventory):
-    """Return the machines by the name of their first host."""
-    found = {}
+    """Return the machines that run a managed service, by the name of their first inventory host."""
+    by_address = {}
 
     def machine(name, host_vars):
         address = host_vars.get("ansible_host", name)
-        return found.setdefault(address, Machine(name, host_vars, address))
+        return by_address.setdefault(address, Machine(name, host_vars, address))
 
     for name, instance in instances.read(inventory).items():
         machine(name, instance.vars).instances.append(instance)
@@ -100,25 +100,25 @@ def read(inventory):
     for name, node in nodes.read(inventory).items():
         machine(name, node.vars).nodes.append(node)
     for each in monitoring.read(inventory).values():
-        machine(each.name, each.vars).watched = each
+        machine(each.name, each.vars).monitored = each
     for name, host_vars in host_vars_of(inventory, "app", "monitoring", ("app_env",)).items():
         machine(name, host_vars).apps.append({**APP, **host_vars})
-    servers = list(found.values())
-    # those that run nothing of ours may be tried as strangers
+    servers = list(by_address.values())
+    # Machines without managed services can act as untrusted clients.
     for name, host_vars in host_vars_of(inventory, "all", "firewall", ("firewall_",)).items():
         machine(name, host_vars)
-    for each in found.values():
-        each.everyone = list(found.values())
+    for each in by_address.values():
+        each.all_machines = list(by_address.values())
     return {each.name: each for each in servers}
 
 
 class Machine:
-    """One machine. `told` is what became of the attempts that were made from there."""
+    """A machine and its services. `probe_results` are the results of the access checks that ran on it."""
 
     def __init__(self, name, host_vars, address):
         self.name, self.vars, self.address = name, host_vars, address
-        self.instances, self.sentinels, self.nodes, self.apps, self.watched = [], [], [], [], None
-        self.everyone, self._told = [], None
+        self.instances, self.sentinels, self.nodes, self.apps, self.monitored = [], [], [], [], None
+        self.all_machines, self._probe_results = [], None
 
     def __repr__(self):
         return self.name
@@ -132,12 +132,12 @@ class Machine:
         return self.host.run("systemd-detect-virt --container --quiet").rc == 0
 
     @property
-    def watches(self):
-        return self.watched is not None and self.watched.watches
+    def runs_prometheus(self):
+        return self.monitored is not None and self.monitored.runs_prometheus
 
     @property
     def users(self):
-        """Who is tried: users of services, and the one whom Ansible logs in as."""
+        """The system users to test: service accounts, the SSH user and the application's owner."""
         return list(dict.fromkeys([*USERS, self.vars.get("ansible_user", "root"), *self.owners]))
 
     @property
@@ -145,132 +145,136 @@ class Machine:
         return [host_vars["app_env_owner"] for host_vars in self.apps]
 
     @property
-    def told(self):
-        """Return what was found from there, which is asked of all machines at once."""
-        if self._told is None:
+    def probe_results(self):
+        """The probe's output for this machine. The first access probes all machines in parallel."""
+        if self._probe_results is None:
             with ThreadPoolExecutor(max_workers=8) as pool:
-                for machine, told in zip(self.everyone, pool.map(Machine._ask, self.everyone)):
-                    machine._told = told
-        if isinstance(self._told, str):
-            pytest.fail(f"{self}: {self._told}", pytrace=False)
-        return self._told
+                for machine, results in zip(self.all_machines, pool.map(Machine._run_probe, self.all_machines)):
+                    machine._probe_results = results
+        if isinstance(self._probe_results, str):
+            pytest.fail(f"{self}: {self._probe_results}", pytrace=False)
+        return self._probe_results
 
-    def _ask(self):
-        """Return what the machine answers, or as a text why it does not."""
-        ask = {
+    def _run_probe(self):
+        """Run the probe on this machine. Return its results, or an error message as a string."""
+        request = {
             "users": [user for user in self.users if user != "root"],
             "files": [pattern for pattern, _readers, _writers in self.files],
             "units": list(self.units),
             "psql": self.psql,
             "asked": {},
-            "local": self.local,
+            "local": self.local_probes,
             "pages": list(self.pages),
-            "comes_from": [node.vars["citus_address"] for each in self.everyone for node in each.nodes],
+            "comes_from": [node.vars["citus_address"] for each in self.all_machines for node in each.nodes],
         }
-        for target in self.everyone:
-            if target.stranger is self:
-                ask["asked"].update({**target.doors, **peers.closed(target, self)})
-        if not (self.has_servers or ask["asked"]):
+        for target in self.all_machines:
+            if target.untrusted_machine is self:
+                request["asked"].update({**target.remote_probes, **peers.closed(target, self)})
+        if not (self.has_servers or request["asked"]):
             return {}
-        program = f"{PROBE.read_text(encoding='utf-8')}\nprint(json.dumps(probe(json.loads({json.dumps(ask)!r}))))\n"
+        program = (
+            f"{PROBE.read_text(encoding='utf-8')}\nprint(json.dumps(probe(json.loads({json.dumps(request)!r}))))\n"
+        )
         encoded = base64.b64encode(program.encode()).decode()
         done = self.host.run(f"echo {encoded} | base64 -d | python3 -")
         return done.stderr or f"ended with {done.rc}" if done.rc else json.loads(done.stdout)
 
     @property
-    def places(self):
-        """Return {address:port} where something may listen."""
-        found = [(each.vars["redis_bind"], port) for each in self.instances for port in each.ports()]
-        found += [(each.vars["redis_sentinel_bind"], each.host.sentinel_port) for each in self.sentinels]
-        found += [(each.vars["citus_bind"], each.vars["citus_port"]) for each in self.nodes]
-        found += [([address], port) for address, port in (self.watched.units.values() if self.watched else ())]
-        flat = [(address.lstrip("-"), port) for addresses, port in found for address in addresses]
+    def listen_addresses(self):
+        """The set of address:port strings on which the machine's services may listen."""
+        listeners = [(each.vars["redis_bind"], port) for each in self.instances for port in each.ports()]
+        listeners += [(each.vars["redis_sentinel_bind"], each.host.sentinel_port) for each in self.sentinels]
+        listeners += [(each.vars["citus_bind"], each.vars["citus_port"]) for each in self.nodes]
+        listeners += [([address], port) for address, port in (self.monitored.units.values() if self.monitored else ())]
+        flat = [(address.lstrip("-"), port) for addresses, port in listeners for address in addresses]
         return {f"[{address}]:{port}" if ":" in address else f"{address}:{port}" for address, port in flat}
 
     @property
-    def exporter_asks_sentinels(self):
-        """A Sentinel before Redis 6.2 has no users, and the inventory says that its exporter does not ask it."""
-        hosts = self.watched.hosts.values() if self.watched else ()
+    def scrapes_sentinels(self):
+        """Whether the exporter scrapes Sentinel. Inventories disable this before Redis 6.2, which added its ACLs."""
+        hosts = self.monitored.hosts.values() if self.monitored else ()
         return all(host_vars.get("monitoring_sentinels", True) for host_vars in hosts)
 
     @property
-    def knows_by_name(self):
-        """Return the roles that a system user of the same name has."""
-        return {"postgres", "cistern-exporter"} if self.watched else {"postgres"}
+    def peer_auth_roles(self):
+        """The PostgreSQL roles that have a system user of the same name."""
+        return {"postgres", "cistern-exporter"} if self.monitored else {"postgres"}
 
     @property
     def secrets(self):
-        """Return {where: secret} of the whole inventory."""
+        """All secrets in the inventory, as {location: secret}."""
         found = {}
-        for each in self.everyone:
+        for each in self.all_machines:
             for host_vars in [each.vars, *(host.vars for host in [*each.instances, *each.nodes])]:
                 found.update({f"{name} of {each}": v for name, v in host_vars.items() if re.search(SECRET, name) and v})
-            if each.watched:
-                for number, receiver in enumerate(each.watched.vars["monitoring_receivers"]):
+            if each.monitored:
+                for number, receiver in enumerate(each.monitored.vars["monitoring_receivers"]):
                     found.update(within(receiver, f"monitoring_receivers[{number}]"))
         return {name: value for name, value in found.items() if isinstance(value, str)}
 
-    # -- from another machine
+    # -- Checks from another machine
 
     @property
     def has_servers(self):
-        return bool(self.instances or self.sentinels or self.nodes or self.apps or self.watched)
+        return bool(self.instances or self.sentinels or self.nodes or self.apps or self.monitored)
 
     @functools.cached_property
-    def stranger(self):
-        """Another machine, to which as many guarded ports as possible must be closed, or None.
+    def untrusted_machine(self):
+        """The other machine that the firewall must block from the most ports, or None.
 
-        Of those it is one that neither watches nor is a node, where there is such a machine.
+        Ties prefer a machine that runs neither Prometheus nor a Citus node.
         """
-        others = [each for each in self.everyone if each is not self]
+        others = [each for each in self.all_machines if each is not self]
         closed = {each: len(peers.closed(self, each)) for each in others}
         others = [each for each in others if each.has_servers or closed[each]]
         return min(
-            others, key=lambda each: (-closed[each], not each.has_servers, each.watches, bool(each.nodes)), default=None
+            others,
+            key=lambda each: (-closed[each], not each.has_servers, each.runs_prometheus, bool(each.nodes)),
+            default=None,
         )
 
     @property
-    def doors(self):
-        """Return {name: [address, port, commands]} of the servers of Redis and the exporters here."""
-        found = {}
+    def remote_probes(self):
+        """{name: [address, port, commands]} for this machine's Redis servers, Sentinels and exporters."""
+        probes = {}
         for each in self.instances:
-            words = [["PING"], ["INFO"], ["CONFIG", "GET", "requirepass"], ["GET", "cistern:door"]]
-            found[f"redis {each}"] = [spoken(each, reached(each.vars)), each.port, words + REFUSED]
+            commands = [["PING"], ["INFO"], ["CONFIG", "GET", "requirepass"], ["GET", "cistern:door"]]
+            probes[f"redis {each}"] = [spoken(each, reached(each.vars)), each.port, commands + REFUSED]
         for each in self.sentinels:
-            words = [["PING"], ["INFO"], ["SENTINEL", "MASTERS"]]
-            at = spoken(each.host, reached(each.vars))
-            found[f"sentinel {each}"] = [at, each.host.sentinel_port, words + REFUSED]
-        for unit, (address, port) in (self.watched.units if self.watched else {}).items():
+            commands = [["PING"], ["INFO"], ["SENTINEL", "MASTERS"]]
+            target = spoken(each.host, reached(each.vars))
+            probes[f"sentinel {each}"] = [target, each.host.sentinel_port, commands + REFUSED]
+        for unit, (address, port) in (self.monitored.units if self.monitored else {}).items():
             if unit.endswith("-exporter.service"):
-                found[f"{unit} {self}"] = [address, port, []]
-        return found
+                probes[f"{unit} {self}"] = [address, port, []]
+        return probes
 
-    # -- from the machine itself
+    # -- Checks from the machine itself
 
     @property
-    def local(self):
-        """Return {name: [user, address, port, commands]}: users of the toolkit, each at each server here."""
-        found = {}
+    def local_probes(self):
+        """{name: [user, address, port, commands]} for each of the collection's ACL users on each local server."""
+        probes = {}
         for each in self.instances:
-            at = [spoken(each, here(each.vars["redis_bind"][0])), each.port]
-            for user, must in MUST.items():
-                found[f"{user} {each}"] = [
+            endpoint = [spoken(each, here(each.vars["redis_bind"][0])), each.port]
+            for user, required in MUST.items():
+                probes[f"{user} {each}"] = [
                     user,
-                    *at,
-                    [*must, *(words for words in MUST_NOT if words[0] != "GET" or user not in READERS)],
+                    *endpoint,
+                    [*required, *(command for command in MUST_NOT if command[0] != "GET" or user not in READERS)],
                 ]
-        for each in self.sentinels if self.exporter_asks_sentinels else ():
-            at = [spoken(each.host, here(each.vars["redis_sentinel_bind"][0])), each.host.sentinel_port]
+        for each in self.sentinels if self.scrapes_sentinels else ():
+            endpoint = [spoken(each.host, here(each.vars["redis_sentinel_bind"][0])), each.host.sentinel_port]
             commands = [["PING"], ["SENTINEL", "MASTERS"], ["ACL", "LIST"], ["SENTINEL", "REMOVE", "cistern:door"]]
-            found[f"cistern-exporter sentinel {each}"] = ["cistern-exporter", *at, commands]
-        return found
+            probes[f"cistern-exporter sentinel {each}"] = ["cistern-exporter", *endpoint, commands]
+        return probes
 
     @property
     def psql(self):
-        found = {}
+        attempts = {}
         for node in self.nodes:
             host_vars = node.vars
-            how = {
+            options = {
                 "program": f"/usr/lib/postgresql/{host_vars['postgresql_version']}/bin/psql",
                 "port": host_vars["citus_port"],
                 "database": host_vars["citus_database"],
@@ -279,103 +283,106 @@ class Machine:
                 for role in dict.fromkeys(["postgres", host_vars["citus_role"], "cistern-exporter", user]):
                     for password in [None, WRONG] if role == host_vars["citus_role"] else [None]:
                         name = f"{user} as {role}{' with a wrong password' if password else ''}"
-                        found[f"{node}: {name}"] = {**how, "user": user, "role": role, "password": password}
-        return found
+                        attempts[f"{node}: {name}"] = {**options, "user": user, "role": role, "password": password}
+        return attempts
 
     @property
     def units(self):
-        """Return {unit: paths outside of its own where it may write}; of those whose sandbox is promised."""
+        """{unit: additional writable paths} for the units that must be sandboxed."""
         found = {each.unit: [] for each in self.instances}
         if self.sentinels:
             found[sentinels.UNIT] = []
-        return {**found, **dict.fromkeys(self.watched.units if self.watched else (), ())}
+        return {**found, **dict.fromkeys(self.monitored.units if self.monitored else (), ())}
 
     @property
     def pages(self):
-        """Return the addresses of pages that anyone who reaches them can read."""
-        found = []
-        more = {
+        """The URLs of the HTTP endpoints that require no authentication."""
+        urls = []
+        extra_paths = {
             "prometheus.service": ("/api/v1/status/config", "/api/v1/status/flags", "/api/v1/targets"),
             "prometheus-alertmanager.service": ("/api/v2/status",),
         }
-        for unit, (address, port) in (self.watched.units if self.watched else {}).items():
+        for unit, (address, port) in (self.monitored.units if self.monitored else {}).items():
             address = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address, address)
-            place = f"[{address}]" if ":" in address else address
-            found += [f"http://{place}:{port}{path}" for path in ("/metrics", *more.get(unit, ()))]
-        return found
+            url_host = f"[{address}]" if ":" in address else address
+            urls += [f"http://{url_host}:{port}{path}" for path in ("/metrics", *extra_paths.get(unit, ()))]
+        return urls
 
     @property
     def files(self):
-        """Return [(pattern, who may read, who may write)]; the first that fits a path counts, None is anybody."""
-        found = [("/etc/cistern/*.password", (), ()), ("/etc/cistern/*.database-password", (), ())]
-        found += [("/etc/cistern/cache-warm-*.json", (), ()), ("/etc/cistern/redis-backup-*", (), ())]
+        """[(glob pattern, readers, writers)]. The first matching pattern applies; None means all users."""
+        rules = [("/etc/cistern/*.password", (), ()), ("/etc/cistern/*.database-password", (), ())]
+        rules += [("/etc/cistern/cache-warm-*.json", (), ()), ("/etc/cistern/redis-backup-*", (), ())]
         for host_vars in self.apps:
-            found.append((host_vars["app_env_path"], (host_vars["app_env_owner"],), (host_vars["app_env_owner"],)))
+            rules.append((host_vars["app_env_path"], (host_vars["app_env_owner"],), (host_vars["app_env_owner"],)))
         for each in self.instances:
             folder, log = each.vars["redis_data_dir"], each.vars["redis_log_file"]
-            found += [(path, ("redis",), ("redis",)) for path in (folder, f"{folder}/**")]
-            found += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
-            found += [(path, ("redis",), ("redis",)) for path in acl_files(each)]
+            rules += [(path, ("redis",), ("redis",)) for path in (folder, f"{folder}/**")]
+            rules += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
+            rules += [(path, ("redis",), ("redis",)) for path in acl_files(each)]
         for each in self.sentinels:
             log = each.vars["redis_sentinel_log_file"]
-            found += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
-        found += [(path, ("redis",), ("redis",)) for path in ("/etc/redis", "/etc/redis/**")]
+            rules += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
+        rules += [(path, ("redis",), ("redis",)) for path in ("/etc/redis", "/etc/redis/**")]
         postgres = ("postgres",)
         for node in self.nodes:
             data = node.vars["citus_data_dir"]
-            found += [(f"{node.folder}/pg_{name}.conf", ("postgres",), ("postgres",)) for name in ("hba", "ident")]
-            found += [(f"{node.folder}/**", None, ("postgres",))]
-            found += [(path, ("postgres",), ("postgres",)) for path in (data, f"{data}/*")]
-            found += [
+            rules += [(f"{node.folder}/pg_{name}.conf", ("postgres",), ("postgres",)) for name in ("hba", "ident")]
+            rules += [(f"{node.folder}/**", None, ("postgres",))]
+            rules += [(path, ("postgres",), ("postgres",)) for path in (data, f"{data}/*")]
+            rules += [
                 ("/etc/pgbackrest/cistern-*.known-hosts", None, ()),
                 ("/etc/pgbackrest/cistern-*.ssh-key", postgres, postgres),
             ]
-            found += [
+            rules += [
                 ("/etc/pgbackrest/cistern-*", postgres, ()),
                 ("/var/lib/cistern/citus-backup/*/**", postgres, postgres),
             ]
-            found += [("/var/lib/cistern/citus-backup/*", postgres, postgres)]
-        found += [("/etc/ssl/cistern-redis/**/*.key*", ("redis",), ("redis",))]
-        found += [("/etc/ssl/cistern-redis/**/*.crt", None, ("redis",)), ("/etc/ssl/cistern-redis/**", None, ())]
-        found += [("/etc/ssl/cistern-citus/*.key*", ("postgres",), ("postgres",))]
-        found += [("/etc/ssl/cistern-citus/node.crt", None, ("postgres",)), ("/etc/ssl/cistern-citus/**", None, ())]
-        found += [
+            rules += [("/var/lib/cistern/citus-backup/*", postgres, postgres)]
+        rules += [("/etc/ssl/cistern-redis/**/*.key*", ("redis",), ("redis",))]
+        rules += [("/etc/ssl/cistern-redis/**/*.crt", None, ("redis",)), ("/etc/ssl/cistern-redis/**", None, ())]
+        rules += [("/etc/ssl/cistern-citus/*.key*", ("postgres",), ("postgres",))]
+        rules += [("/etc/ssl/cistern-citus/node.crt", None, ("postgres",)), ("/etc/ssl/cistern-citus/**", None, ())]
+        rules += [
             ("/etc/prometheus/alertmanager.yml", ("prometheus",), ("prometheus",)),
             ("/etc/prometheus/**", None, ()),
         ]
         exporter = ("cistern-exporter",)
-        found += [(path, exporter, exporter) for path in ("/run/cistern-*", "/run/cistern-*/**")]
+        rules += [(path, exporter, exporter) for path in ("/run/cistern-*", "/run/cistern-*/**")]
         warm = ("cistern-warm",)
-        found += [(path, warm, warm) for path in ("/var/lib/cistern/cache-warm", "/var/lib/cistern/cache-warm/**")]
+        rules += [(path, warm, warm) for path in ("/var/lib/cistern/cache-warm", "/var/lib/cistern/cache-warm/**")]
         backup = ("cistern-backup",)
-        found += [
+        rules += [
             (path, backup, backup) for path in ("/var/lib/cistern/redis-backup/*", "/var/lib/cistern/redis-backup/*/**")
         ]
-        found += [
+        rules += [
             ("/etc/cistern/**", None, ()),
             ("/usr/local/*/cistern/**", None, ()),
             ("/var/lib/cistern/**", None, ()),
         ]
-        found += [
+        rules += [
             (pattern, None, ()) for pattern in ("/etc/*/*cistern*", "/etc/*/*/*cistern*", "/etc/*/*/*.d/cistern*")
         ]
-        return found + [(f"/etc/{name}", None, ()) for name in ("sysctl.d/60-redis.conf", "tmpfiles.d/redis-*.conf")]
+        return rules + [(f"/etc/{name}", None, ()) for name in ("sysctl.d/60-redis.conf", "tmpfiles.d/redis-*.conf")]
 
 
-# without a password, with a wrong one, as somebody whom nobody knows
+# Login attempts with a wrong password and an unknown user, then a command that must still be rejected.
 REFUSED = [["AUTH", WRONG], ["AUTH", "nobody", WRONG], ["PING"]]
 
 
 SECRET = r"password$|passphrase$|secret$|token$|_key$|credentials$"
 
 
-def within(value, place):
-    """Return {where: secret} of what is nested."""
+def within(value, location):
+    """Return {location: secret} for the secrets in a nested value."""
     if isinstance(value, dict):
-        own = {f"{place}.{name}": each for name, each in value.items() if re.search(SECRET, name) and each}
-        return {**own, **{k: v for name, each in value.items() for k, v in within(each, f"{place}.{name}").items()}}
+        direct = {f"{location}.{name}": each for name, each in value.items() if re.search(SECRET, name) and each}
+        return {
+            **direct,
+            **{k: v for name, each in value.items() for k, v in within(each, f"{location}.{name}").items()},
+        }
     if isinstance(value, list):
-        return {k: v for number, each in enumerate(value) for k, v in within(each, f"{place}[{number}]").items()}
+        return {k: v for number, each in enumerate(value) for k, v in within(each, f"{location}[{number}]").items()}
     return {}
 
 
@@ -385,32 +392,32 @@ def acl_files(instance):
 
 
 def here(address):
-    """Return where a server that listens at an address of its machine is asked from there."""
+    """Return the address for a local connection to a server that binds to `address`."""
     address = address.lstrip("-")
     return {"*": "127.0.0.1", "::*": "::1"}.get(address, address)
 
 
 def spoken(instance, address):
-    """Return an address as the probe takes it, where TLS is spoken there."""
+    """Return the address in the probe's format, prefixed with tls:// if the instance requires TLS."""
     return f"tls://{address}" if instance.by_tls else address
 
 
 class Tunnel:
-    """A port of this machine that ends at a port of another one; what goes through comes from `machine`."""
+    """An SSH tunnel from a local `port` to a remote address. The server sees connections coming from `machine`."""
 
     def __init__(self, machine, address, port):
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            self.port = free.getsockname()[1]
+        with socket.socket() as listener:
+            listener.bind(("127.0.0.1", 0))
+            self.port = listener.getsockname()[1]
         host_vars = machine.vars
-        place = f"[{address}]" if ":" in address else address
+        target = f"[{address}]" if ":" in address else address
         command = ["ssh", "-N", "-o", "ControlPath=none", "-o", "ExitOnForwardFailure=yes"]
         command += [
             *shlex.split(host_vars.get("ansible_ssh_common_args", "")),
             "-p",
             str(host_vars.get("ansible_port", 22)),
         ]
-        command += ["-L", f"127.0.0.1:{self.port}:{place}:{port}"]
+        command += ["-L", f"127.0.0.1:{self.port}:{target}:{port}"]
         if "ansible_ssh_private_key_file" in host_vars:
             command += ["-i", host_vars["ansible_ssh_private_key_file"]]
         self.process = subprocess.Popen(
@@ -418,9 +425,9 @@ class Tunnel:
             stdin=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
         )
-        until = time.monotonic() + 20
+        deadline = time.monotonic() + 20
         while not self._opens():
-            if self.process.poll() is not None or time.monotonic() > until:
+            if self.process.poll() is not None or time.monotonic() > deadline:
                 raise RuntimeError(f"no tunnel through {machine}: {self.process.stderr.read().decode()}")
             time.sleep(0.02)
 

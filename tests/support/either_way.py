@@ -1,4 +1,4 @@
-"""Somebody who comes to a server all the time, in one way or another, while that changes its doors."""
+"""A client that keeps writing while a server switches between TLS and plain text."""
 
 import redis
 from background import Background
@@ -6,37 +6,37 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 
-def ways(server, user, password, **more):
-    """Return what a client of redis-py is told to come by TLS, and without; `more` holds for TLS alone."""
+def ways(server, user, password, **tls_overrides):
+    """Return the redis-py options for [TLS, plain text]. `tls_overrides` apply to TLS only."""
     common = {"host": server.address, "username": user, "password": password}
     common.update(retry=Retry(NoBackoff(), 0), socket_timeout=10)
-    by_tls = {"port": int(server.vars["redis_tls_port"]), **server.encrypted(), **more}
-    return [{**common, **by_tls}, {**common, "port": int(server.vars["redis_port"])}]
+    tls = {"port": int(server.vars["redis_tls_port"]), **server.encrypted(), **tls_overrides}
+    return [{**common, **tls}, {**common, "port": int(server.vars["redis_port"])}]
 
 
 class EitherWay(Background):
-    """A client that may speak TLS or plain text, and connects anew each time.
+    """Opens a new connection for each write, trying TLS first and then plain text.
 
-    `more` is what it is told of TLS in place of what the inventory says.
+    `tls_overrides` replace TLS options from the inventory. `failed` lists the errors of writes for which both failed.
     """
 
-    def __init__(self, server, **more):
+    def __init__(self, server, **tls_overrides):
         super().__init__()
-        self.ways = ways(server, "chat", "throw-away of the chat", **more)
-        self.failed, self.came, self.by = [], 0, set()
+        self.ways = ways(server, "chat", "throw-away of the chat", **tls_overrides)
+        self.failed, self.succeeded, self.ports_used = [], 0, set()
 
     def _run(self):
         while not self._stop.wait(0.05):
             errors = []
-            for way in self.ways:
+            for options in self.ways:
                 try:
-                    with redis.Redis(**way) as client:
+                    with redis.Redis(**options) as client:
                         client.incr("unread_count:1")
                 except redis.RedisError as error:
                     errors.append(repr(error))
                     continue
-                self.came += 1
-                self.by.add(way["port"])
+                self.succeeded += 1
+                self.ports_used.add(options["port"])
                 break
             else:
                 self.failed.append(errors)

@@ -1,4 +1,4 @@
-"""A load that may speak TLS or plain text, as of an application that goes by its .env: told of another, it connects."""
+"""A workload that falls back between TLS and plain text, and reconnects when its connection settings change."""
 
 import functools
 import random
@@ -11,15 +11,15 @@ from redis.exceptions import RedisClusterException
 
 
 class EitherWay:
-    """The load of any kind by several `ways`: loads of that kind which do not run, the one that the .env names first.
+    """A mixin for Load classes. `ways` are idle Load objects that provide clients, in order of preference.
 
-    A request fails when each way has failed.
+    A request fails only if it fails with all of them.
     """
 
     ways = ()
 
     def client(self, patience=PATIENCE):
-        """Return a client; every other one connects for each request, as some languages do."""
+        """Return a client. Every second client reconnects for each request, as some client libraries do."""
         self._clients = getattr(self, "_clients", 0) + 1
         return _Client(self, patience, keeps=self._clients % 2)
 
@@ -29,43 +29,43 @@ class EitherWay:
 
 
 class EitherWayLoad(EitherWay, Load):
-    """Of what Sentinels call the primary."""
+    """The fallback workload for a Sentinel deployment."""
 
 
 class EitherWayClusterLoad(EitherWay, ClusterLoad):
-    """Of a cluster."""
+    """The fallback workload for a Redis Cluster."""
 
 
 class _Client:
-    """Each of its methods is that of redis-py's client, by what worked last, or else by each way."""
+    """A redis-py proxy that tries the current connection first and then each of the workload's `ways`."""
 
     def __init__(self, load, patience, keeps):
-        self._load, self._patience, self._keeps = load, patience, keeps
-        self._connected, self._by = None, ()
+        self._load, self._patience, self._keeps_connection = load, patience, keeps
+        self._connected, self._connected_ways = None, ()
 
     def __getattr__(self, method):
         return functools.partial(self._request, method)
 
     def _request(self, method, *args, **options):
         ways, errors = self._load.ways, []
-        if self._connected and self._by is not ways:
-            self._leave()
+        if self._connected and self._connected_ways is not ways:
+            self._disconnect()
         for way in [None, *ways] if self._connected else ways:
             try:
                 client = self._connected if way is None else way.client(self._patience)
-                answer = getattr(client, method)(*args, **options)
+                reply = getattr(client, method)(*args, **options)
             except (redis.RedisError, RedisClusterException, OSError) as error:
                 errors.append(error)
-                self._leave()
+                self._disconnect()
                 continue
-            self._connected, self._by = client, ways
-            if not self._keeps:
-                self._leave()
-            return answer
+            self._connected, self._connected_ways = client, ways
+            if not self._keeps_connection:
+                self._disconnect()
+            return reply
         print(f"    {time.strftime('%H:%M:%S')} {method} failed:", *errors, sep="\n      ", flush=True)
         raise errors[-1]
 
-    def _leave(self):
+    def _disconnect(self):
         if self._connected:
             self._connected.close()
         self._connected = None

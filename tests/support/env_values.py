@@ -1,4 +1,4 @@
-"""Values of an .env that a reader may take for something else."""
+"""Values that are hard to quote correctly in an .env file."""
 
 import random
 
@@ -20,12 +20,12 @@ NASTY = [
 
 
 def random_values():
-    """Some hundred values, the same in each run: of what can be typed, and of what quoting is about."""
-    dice = random.Random(20)
-    typed = [chr(code) for code in range(32, 127)]
-    for alphabet in (typed, [*typed, *"äßéλж中文😀€"], list("'\"\\$`{}n#A ")):
+    """Yield 600 reproducible random strings of ASCII, non-ASCII and quoting characters."""
+    generator = random.Random(20)
+    printable = [chr(code) for code in range(32, 127)]
+    for alphabet in (printable, [*printable, *"äßéλж中文😀€"], list("'\"\\$`{}n#A ")):
         for _ in range(200):
-            yield "".join(dice.choices(alphabet, k=dice.randint(1, 24)))
+            yield "".join(generator.choices(alphabet, k=generator.randint(1, 24)))
 
 
 VALUES = {f"KEY_{number}": value for number, value in enumerate([*NASTY, *random_values()])}

@@ -1,18 +1,18 @@
-"""How open systemd finds a unit, from 0 to 10: as it runs, as its package has it, and as docs/security.md says."""
+"""Read a unit's `systemd-analyze security` exposure score (0 to 10): as provisioned, packaged and documented."""
 
 import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-# What a server needs that clients reach: a package that leaves no more open is as closed as it can be.
+# The lowest score that a network service can reach. A packaged unit with this score needs no further hardening.
 LEFT = 1.1
-# One that is not loaded can be judged since systemd 250; under its own name, files that add to it would count.
+# Offline analysis requires systemd 250. The copy has another name so that drop-ins do not apply.
 PACKAGED = """
-folder=$(mktemp -d)
-# what is not loaded lacks what PrivateTmp= brings with it (systemd.exec(5), PrivateMounts=)
-sed 's/^PrivateTmp=.*/&\\nPrivateMounts=yes/' $(systemctl show --property FragmentPath --value UNIT) > $folder/NAME
-systemd-analyze security --no-pager --offline=true $folder/NAME | tail -1
-rm -r $folder
+directory=$(mktemp -d)
+# Offline analysis ignores that PrivateTmp= implies PrivateMounts=; see systemd.exec(5).
+sed 's/^PrivateTmp=.*/&\\nPrivateMounts=yes/' $(systemctl show --property FragmentPath --value UNIT) > $directory/NAME
+systemd-analyze security --no-pager --offline=true $directory/NAME | tail -1
+rm -r $directory
 """
 LOADED = """
 cp $(systemctl show --property FragmentPath --value UNIT) /run/systemd/system/packaged.service
@@ -24,18 +24,18 @@ systemctl daemon-reload
 
 
 def of(run, unit):
-    """Return that of a unit, with all files that add to it."""
+    """Return the exposure score of a unit including its drop-ins."""
     return _level(run(f"systemd-analyze security --no-pager {unit} | tail -1"))
 
 
 def is_lower_than_packaged(run, unit):
-    """Whether a unit is closed further than by its package, where that leaves anything to close."""
+    """Return whether a unit scores lower than its packaged version, or both already have the minimum score."""
     before, after = packaged(run, unit), of(run, unit)
     return after < before or after == before <= LEFT
 
 
 def packaged(run, unit):
-    """Return that of its package alone; where this systemd cannot tell, what the docs say."""
+    """Return the score of the packaged unit. Before systemd 250, return the documented score."""
     if "--offline" not in run("systemd-analyze --help"):
         return documented()[release(run)][0]
     name = "packaged@x.service" if "@" in unit else "packaged.service"
@@ -43,12 +43,12 @@ def packaged(run, unit):
 
 
 def loaded_as_packaged(run, unit):
-    """Return that of its package alone, by any systemd: a copy of the unit is loaded under another name for it."""
+    """Return the score of the packaged unit on any systemd version, by loading a copy under another name."""
     return _level(run(LOADED.replace("UNIT", unit)))
 
 
 def release(run):
-    """Return the name of a distribution with its version, as the docs have it."""
+    """Return the distribution's name and version in the format of docs/security.md."""
     return run(". /etc/os-release; echo $NAME $VERSION_ID").replace(" GNU/Linux", "").strip()
 
 

@@ -1,4 +1,4 @@
-"""Faults of a lab host, made from this machine: they work on a host that answers nothing."""
+"""Inject faults into lab hosts. These functions use podman, so they also work on unresponsive hosts."""
 
 import contextlib
 import os
@@ -9,7 +9,7 @@ import instances
 from waiting import wait_for
 
 SENTINEL = "redis-sentinel.service"
-# A host that is cut off hears nobody and is heard by nobody; what runs on it goes on.
+# Drop traffic in both directions. The host's processes keep running.
 RULES = """
 table inet fault {{
   chain in {{ type filter hook input priority 0; {inward} drop; }}
@@ -30,7 +30,7 @@ def inside(instance, command):
 
 
 def in_network_of(instance, environment=()):
-    """Return the beginning of a command that runs on this machine, in the network of the host."""
+    """Return a command prefix that runs a local program in the host's network namespace."""
     return _entering(instance, "--net", environment)
 
 
@@ -42,7 +42,7 @@ def _entering(instance, namespace, environment=()):
 
 @contextlib.contextmanager
 def small_disk(instance, folder, size):
-    """Lay a file system of this size, with what the folder has, over a folder of the host, which may not mount any."""
+    """Mount a tmpfs of this size, with the same contents, over a directory. The host itself may not mount."""
     fill = (
         f"set -e; mkdir /mnt/small; mount -t tmpfs -o size={size} small /mnt/small; cp -a {folder}/. /mnt/small; "
         f"chown --reference={folder} /mnt/small; chmod --reference={folder} /mnt/small; "
@@ -56,7 +56,7 @@ def small_disk(instance, folder, size):
 
 
 def kill(instance, unit="", stays_down=False):
-    """SIGKILL for a service, the instance's own when left out. systemd starts it again, unless it is to stay down."""
+    """Kill a service (default: the instance's) with SIGKILL. systemd restarts it unless `stays_down` is set."""
     unit = unit or instance.unit
     if stays_down:
         folder = f"/run/systemd/system/{unit}.d"
@@ -66,14 +66,14 @@ def kill(instance, unit="", stays_down=False):
 
 
 def revive(instance, unit=""):
-    """Start a service that was to stay down."""
+    """Start a service that was killed with `stays_down`."""
     unit = unit or instance.unit
     inside(instance, f"rm -f /run/systemd/system/{unit}.d/zz-fault.conf; systemctl daemon-reload")
     inside(instance, f"systemctl reset-failed {unit}; systemctl start {unit}")
 
 
 def freeze(instance):
-    """Stop the host in its tracks. Its kernel still takes connections, as that of an overloaded machine does."""
+    """Pause all processes of the host. Its kernel still accepts connections, like that of an overloaded machine."""
     podman("pause", instance.vars["lab_container"])
 
 
@@ -82,18 +82,18 @@ def thaw(instance):
 
 
 def out_of_reach(*hosts):
-    """Return variables by which a run does not reach these hosts of the inventory. They go on, and so do others."""
+    """Return extra variables that make these hosts unreachable for Ansible without affecting their services."""
     return {"ansible_port": f"{{{{ 1 if inventory_hostname in {[*hosts]} else 22 }}}}"}
 
 
 def reboot(instance):
-    """Shut the host down in order and boot it."""
+    """Reboot the host cleanly and wait until it accepts SSH logins."""
     podman("restart", "--time", "20", instance.vars["lab_container"])
     _wait_until_it_lets_in(instance)
 
 
 def power_off(instance):
-    """Take every process away at once. What was written to files stays: this is not a disk that forgets."""
+    """Kill all processes of the host. Unlike a real power failure, this keeps writes that were not yet synced."""
     podman("kill", instance.vars["lab_container"])
 
 
@@ -103,14 +103,14 @@ def power_on(instance):
 
 
 def _wait_until_it_lets_in(instance):
-    """A host that boots refuses everybody but root until its sessions are allowed, later than its servers answer."""
-    # it exits with an error as long as one of them is not active
+    """Wait for systemd-user-sessions: until it starts, which can be after Redis, only root may log in."""
+    # is-active fails while either unit is inactive.
     state = "systemctl is-active ssh systemd-user-sessions || true"
     wait_for(lambda: inside(instance, state).split() == ["active", "active"], 120)
 
 
 def cut_off(instance, others=()):
-    """Cut the host off from others, or from everybody. A reboot ends it too."""
+    """Partition the host from `others`, or from all hosts, until heal() or a reboot."""
     addresses = ", ".join(other.address for other in others)
     inward = f"ip saddr {{ {addresses} }}" if others else 'iif != "lo"'
     outward = f"ip daddr {{ {addresses} }}" if others else 'oif != "lo"'
@@ -123,31 +123,31 @@ def heal(instance):
 
 
 def kill_run(process):
-    """SIGKILL for a playbook and its workers. ansible-core gives each worker a session of its own."""
+    """Kill a playbook run and its workers with SIGKILL. ansible-core starts each worker in its own session."""
     for pid in [process.pid, *_below(process.pid)]:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
 
 
 def _below(pid):
-    """Return the children of a process, and theirs."""
+    """Return the PIDs of all descendants of a process."""
     try:
         with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
             children = [int(child) for child in file.read().split()]
-    except FileNotFoundError:  # it has ended
+    except FileNotFoundError:  # The process has exited.
         return []
-    return [*children, *[below for child in children for below in _below(child)]]
+    return [*children, *[descendant for child in children for descendant in _below(child)]]
 
 
-def kill_modules(everyone):
-    """SIGKILL for the modules that run on the hosts; that of a playbook which was killed would go on to its end."""
-    for instance in everyone:
-        # a pipelined module has no name of its own; no other program of the hosts is written in Python
+def kill_modules(hosts):
+    """Kill the Ansible modules on the hosts, which would otherwise keep running after their playbook was killed."""
+    for instance in hosts:
+        # Pipelined modules appear as plain python3, and the hosts run no other Python programs.
         inside(instance, "pkill -9 -x python3 || true")
 
 
 def end(instance):
-    """End every fault of the host, whichever there are."""
+    """Undo any pause, power-off, network partition or killed service on the host."""
     state = podman("inspect", "--format", "{{.State.Status}}", instance.vars["lab_container"])
     if state == "paused":
         thaw(instance)

@@ -1,4 +1,4 @@
-"""How long this machine has stood still: what a gap in a load may be excused by, and nothing else."""
+"""Measure stalls of the test machine, so that they can be subtracted from measured write gaps."""
 
 import os
 import tempfile
@@ -7,14 +7,14 @@ import time
 from background import Background
 
 EVERY = 0.02
-# Later than this is no disk that works, and no scheduler.
+# A longer delay, in seconds, indicates a stalled disk or scheduler.
 STANDS_STILL = 0.05
 
 
 class Heartbeat(Background):
-    """Within its block a thread wakes up, writes to the disk and sleeps, and keeps how late each beat was.
+    """A thread that repeatedly sleeps and syncs a write to disk, and records each delay.
 
-    The hosts of the lab share processors and disk with it: a write that waits for either waits with it.
+    The lab hosts share this machine's CPUs and disk, so they stall at the same times.
     """
 
     def __init__(self):
@@ -22,7 +22,7 @@ class Heartbeat(Background):
         self._late = []
 
     def gap(self, load):
-        """Return the longest gap of a load, in seconds, each without the time that the machine stood still in it."""
+        """Return the longest write gap of a workload in seconds, excluding stalls of the test machine."""
         longest = 0.0
         for gap, began in sorted(load.gaps(), reverse=True):
             if gap <= longest:
@@ -31,7 +31,7 @@ class Heartbeat(Background):
         return longest
 
     def without(self, gap, began):
-        """Return a gap without the time that the machine stood still in it."""
+        """Return the duration of a gap minus the stalls that occurred during it."""
         late = [late for at, late in self._late if began <= at <= began + gap + EVERY]
         return gap - sum(each for each in late if each > STANDS_STILL)
 

@@ -1,4 +1,4 @@
-"""An instance of Redis that is as the inventory wants it, as its planner is given it."""
+"""Planner input for a Redis instance that matches its inventory."""
 
 SETTINGS = {
     "maxmemory": "268435456",
@@ -51,7 +51,7 @@ def usual():
         "mode": "0644",
         "unit": True,
     }
-    found = {"kind": "file", "mtime": 100}
+    file_status = {"kind": "file", "mtime": 100}
     want = {
         "host": "b",
         "deployment_name": "cache",
@@ -70,7 +70,7 @@ def usual():
         "aliases": {"slave-priority": "replica-priority"},
     }
     have = {
-        "files": {file["path"]: {**file, **found, "text": file["content"]} for file in (conf, unit)},
+        "files": {file["path"]: {**file, **file_status, "text": file["content"]} for file in (conf, unit)},
         "unit": {
             "load": "loaded",
             "active": "active",

@@ -1,6 +1,6 @@
-"""The Redis instances of an inventory, as tests see them: what the inventory says, and real connections to the hosts.
+"""The Redis instances of an inventory: their expected settings, and SSH and Redis connections to them.
 
-What it says is worked out here from the inventory and the role's defaults, on purpose not by the role's own code.
+Expected values are derived from the inventory and the role's defaults, independently of the role's code.
 """
 
 import functools
@@ -23,7 +23,7 @@ _kept: list = []
 
 
 def read(inventory, group="redis"):
-    """Return the hosts of a group of an inventory, or of several laid over each other, by name."""
+    """Return {name: Instance} for a group. `inventory` is a path or a list of paths."""
     return {
         name: Instance(name, host_vars)
         for name, host_vars in host_vars_of(inventory, group, "redis", ("redis_", "firewall_")).items()
@@ -32,15 +32,15 @@ def read(inventory, group="redis"):
 
 @functools.cache
 def _shown(folder, passphrase):
-    """Return what redis-py is told to show a certificate of the CA in a folder; it is gone when the tests end."""
-    kept = tempfile.TemporaryDirectory(prefix="cistern-client-")
-    made = certificates.Authority.of_folder(folder, passphrase).certificate_for(f"{kept.name}/shown", "tests")
-    _kept.append(kept)
-    return {"ssl_certfile": made["sslcert"], "ssl_keyfile": made["sslkey"]}
+    """Issue a client certificate from the CA in a directory and return its redis-py options. It is deleted at exit."""
+    temporary = tempfile.TemporaryDirectory(prefix="cistern-client-")
+    pair = certificates.Authority.of_folder(folder, passphrase).certificate_for(f"{temporary.name}/shown", "tests")
+    _kept.append(temporary)
+    return {"ssl_certfile": pair["sslcert"], "ssl_keyfile": pair["sslkey"]}
 
 
 class Instance:
-    """One instance: `vars` are its variables; `host` runs commands as root; `redis()` is a client of its own."""
+    """A Redis instance. `vars` are its variables, `host` runs commands as root and `redis()` returns a new client."""
 
     def __init__(self, name, host_vars):
         self.name = name
@@ -56,7 +56,7 @@ class Instance:
 
     @property
     def by_tls(self):
-        """Whether its deployment speaks TLS alone."""
+        """Whether the deployment requires TLS."""
         return self.vars["redis_tls"] == "required"
 
     @property
@@ -69,28 +69,28 @@ class Instance:
 
     @property
     def ca(self):
-        """Return the file with the CA of its deployment, None where it speaks plain text."""
+        """The path of the deployment's CA certificate, or None without TLS."""
         return f"{self.vars['redis_ca_dir']}/ca.crt" if self.by_tls else None
 
     @property
     def user(self):
-        """Return as whom `redis_password` logs in, None for `default`."""
+        """The user that `redis_password` authenticates, or None for `default`."""
         return None if self.vars["redis_default_user"] else "cistern-admin"
 
     def shown(self):
-        """Return what a client of redis-py is told to show a certificate, if the instance asks for one."""
+        """Return the redis-py options for a client certificate, or {} if the instance requires none."""
         if not self.by_tls or self.vars["redis_tls_clients"] == "password":
             return {}
         return _shown(self.vars["redis_ca_dir"], self.vars["redis_ca_passphrase"])
 
     def encrypted(self):
-        """Return what a client of redis-py is told to speak TLS, if the instance does."""
+        """Return the redis-py options for TLS, or {} if the instance does not require TLS."""
         if not self.by_tls:
             return {}
         return {"ssl": True, "ssl_ca_certs": self.ca, "ssl_check_hostname": True, **self.shown()}
 
     def directives(self):
-        """Return the settings that the inventory wants, in its own spelling; taken-away ones are left out."""
+        """Return the expected directives in inventory syntax, omitting those set to null."""
         derived = yaml.safe_load((ROLE / "vars/main/baseline.yml").read_text(encoding="utf-8"))
         merged = {**derived["__redis_baseline"], **derived["__redis_mode_baseline"][self.vars["redis_mode"]]}
         for layer in ("redis_config", "redis_group_config", "redis_host_config"):
@@ -100,7 +100,7 @@ class Instance:
                 "port": 0 if self.by_tls else self.port,
                 "bind": " ".join(self.vars["redis_bind"]),
                 "requirepass": self.vars["redis_password"],
-                # with `default` off it is a password of the replicas' own, which those that follow prove
+                # If `default` is disabled, replicas use a generated password, which the replication tests cover.
                 **({"masterauth": self.vars["redis_password"]} if self.vars["redis_default_user"] else {}),
                 "dir": self.vars["redis_data_dir"],
                 "logfile": self.vars["redis_log_file"],
@@ -115,7 +115,7 @@ class Instance:
         return {name: value for name, value in merged.items() if value is not None}
 
     def ports(self):
-        """Return the ports that it listens on; a node of a cluster has one for its bus."""
+        """Return the instance's ports, including the bus port of a cluster node."""
         bus = self.directives().get("cluster-port") or int(self.vars["redis_port"]) + 10000
         return [self.port, bus] if self.vars["redis_mode"] == "cluster" else [self.port]
 
@@ -124,13 +124,13 @@ class Instance:
         return ssh(self.vars, self.address)
 
     def run(self, command):
-        """Run a shell command as root; it must succeed. Returns its output."""
+        """Run a shell command as root, require success and return its output."""
         return self.host.check_output(command)
 
     def redis(self, password=None, **options):
-        """Return a client through an SSH tunnel of its own, as the instance may listen on its machine alone.
+        """Return a new client that connects through an SSH tunnel, because the instance may listen on loopback only.
 
-        It is patient: a server that flushes, saves or rewrites its file on a busy machine answers late.
+        The timeout is long: on a busy machine, flushes, saves and rewrites are slow.
         """
         if self._tunnel is None:
             self._tunnel = Tunnel(self)
@@ -146,7 +146,7 @@ class Instance:
         )
 
     def direct(self, port=None, password="redis_password", seconds=2):
-        """Return a client of the address itself, as applications are; it gives up soon."""
+        """Return a client that connects directly, as applications do. `password` is the name of a variable."""
         return redis.Redis(
             host=self.address,
             port=port or self.port,
@@ -165,7 +165,7 @@ class Instance:
         return self.direct(self.sentinel_port, "redis_sentinel_password", seconds)
 
     def role(self):
-        """Return what the server calls itself, master or slave; empty when it does not answer."""
+        """Return "master" or "slave", or "" if the server does not respond."""
         try:
             return self.direct().execute_command("ROLE")[0]
         except redis.RedisError:
@@ -176,7 +176,7 @@ class Instance:
 
 
 class Tunnel:
-    """A local socket that ends at the instance's first address; for TLS, which redis-py speaks over none, a port."""
+    """An SSH tunnel to the instance's first bind address. It uses a Unix socket, or a TCP port for TLS."""
 
     def __init__(self, instance):
         self.instance = instance
@@ -184,7 +184,7 @@ class Tunnel:
         self.process, self._port = None, 0
 
     def end(self):
-        """Return where it begins, as a client of redis-py is told."""
+        """Return the redis-py options for the local end of the tunnel."""
         if not self.instance.by_tls:
             return {"unix_socket_path": self.path()}
         if not self._port:
@@ -192,14 +192,14 @@ class Tunnel:
                 listener.bind(("127.0.0.1", 0))
                 self._port = listener.getsockname()[1]
         self.path()
-        # which a certificate need not name
+        # The certificate need not be valid for 127.0.0.1.
         return {"host": "127.0.0.1", "port": self._port, **self.instance.encrypted(), "ssl_check_hostname": False}
 
     def path(self):
         path = f"{self.folder.name}/redis"
         if self.process and self.process.poll() is None:
             return path
-        host_vars, end = self.instance.vars, f"{self.instance.vars['redis_bind'][0]}:{self.instance.port}"
+        host_vars, target = self.instance.vars, f"{self.instance.vars['redis_bind'][0]}:{self.instance.port}"
         if os.path.exists(path):
             os.unlink(path)
         command = [
@@ -211,8 +211,8 @@ class Tunnel:
             "ExitOnForwardFailure=yes",
             *shlex.split(host_vars.get("ansible_ssh_common_args", "")),
             "-L",
-            f"{path}:{end}",
-            *(["-L", f"127.0.0.1:{self._port}:{end}"] if self._port else []),
+            f"{path}:{target}",
+            *(["-L", f"127.0.0.1:{self._port}:{target}"] if self._port else []),
             "-p",
             str(host_vars.get("ansible_port", 22)),
         ]
@@ -223,9 +223,9 @@ class Tunnel:
             stdin=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
         )
-        until = time.monotonic() + 20
+        deadline = time.monotonic() + 20
         while not os.path.exists(path):
-            if self.process.poll() is not None or time.monotonic() > until:
+            if self.process.poll() is not None or time.monotonic() > deadline:
                 raise RuntimeError(f"no tunnel to {self.instance}: {self.process.stderr.read().decode()}")
             time.sleep(0.02)
         return path
@@ -238,7 +238,7 @@ class Tunnel:
 
 
 def primaries(instances):
-    """Return the instances that call themselves the primary."""
+    """Return the instances that report the role master."""
     return [instance for instance in instances.values() if instance.role() == "master"]
 
 

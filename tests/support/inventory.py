@@ -1,4 +1,4 @@
-"""What an inventory says of its hosts, read by Ansible itself with a role's defaults, and SSH to them."""
+"""Read host variables from an inventory with Ansible, and connect to its hosts over SSH."""
 
 import functools
 import os
@@ -17,14 +17,14 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 ROOT = Path(__file__).resolve().parents[2]
-# One SSH connection a host for a whole session; a socket's path must be short.
+# Each host has one shared SSH connection per session. Control socket paths must be short.
 CONTROL = tempfile.TemporaryDirectory(prefix="cistern-ssh-")
 OF_THE_HOST = ("ansible_host", "ansible_user", "ansible_ssh", "ansible_port", "lab_", "cistern_")
 
 
 @functools.cache
 def _plugins():
-    """Let an inventory look something up, as `ansible-inventory` does."""
+    """Initialize Ansible's plugin loader, so that inventories can use lookups and filters."""
     # Ansible finds the collection's filters only in packages that its own loader has imported.
     for name in [name for name in sys.modules if name.partition(".")[0] == "ansible_collections"]:
         del sys.modules[name]
@@ -40,9 +40,10 @@ def _trusted(value):
 
 
 def host_vars_of(inventory, group, role, prefixes):
-    """Return {host: variables} of a group of an inventory, or of several laid over each other.
+    """Return {host: variables} for a group. `inventory` is a path or a list of paths.
 
-    The variables are those with one of the prefixes and those of the connection; those of the role have its defaults.
+    The result includes the connection variables and those that start with one of `prefixes`, with the defaults of
+    `role`.
     """
     _plugins()
     loader = DataLoader()
@@ -53,21 +54,21 @@ def host_vars_of(inventory, group, role, prefixes):
         loader.set_vault_secrets([("default", secret)])
     hosts = InventoryManager(loader, sources=[str(inventory)] if isinstance(inventory, (str, Path)) else inventory)
     variables = VariableManager(loader, hosts)
-    everyone = HostVars(hosts, variables, loader)
+    all_hostvars = HostVars(hosts, variables, loader)
     defaults = _trusted(yaml.safe_load((ROOT / "roles" / role / "defaults/main.yml").read_text(encoding="utf-8")))
-    found = {}
+    result = {}
     for host in hosts.get_hosts(group) if group in hosts.groups else []:
-        known = {**defaults, **variables.get_vars(host=host), "hostvars": everyone}
-        templar = Templar(loader, variables=known)
-        wanted = [name for name in known if name.startswith((*prefixes, *OF_THE_HOST))]
-        if "redis_deployment" not in known:  # The default depends on it, and spare hosts have none.
+        host_vars = {**defaults, **variables.get_vars(host=host), "hostvars": all_hostvars}
+        templar = Templar(loader, variables=host_vars)
+        wanted = [name for name in host_vars if name.startswith((*prefixes, *OF_THE_HOST))]
+        if "redis_deployment" not in host_vars:  # The default depends on it, and spare hosts have none.
             wanted = [name for name in wanted if name != "redis_ca_dir"]
-        found[host.name] = {name: templar.template(known[name]) for name in wanted}
-    return found
+        result[host.name] = {name: templar.template(host_vars[name]) for name in wanted}
+    return result
 
 
 def ssh(host_vars, address):
-    """Return a host of testinfra, whose commands run as root."""
+    """Return a testinfra host that runs commands as root."""
     return testinfra.get_host(
         f"ssh://{host_vars.get('ansible_user', 'root')}@{address}:{host_vars.get('ansible_port', 22)}",
         sudo=True,

@@ -1,4 +1,4 @@
-"""A CA that is somebody else's and what it has issued for hosts, made by openssl in the folder of an inventory's CA."""
+"""Create an external CA and host certificates with openssl, in the layout of an inventory's CA directory."""
 
 import subprocess
 
@@ -8,12 +8,12 @@ def openssl(folder, *words):
 
 
 def authority(folder, name, by=None):
-    of_another = ["-CA", f"{by}.crt", "-CAkey", f"{by}.key"] if by else []
+    issuer_options = ["-CA", f"{by}.crt", "-CAkey", f"{by}.key"] if by else []
     openssl(
         folder,
         *("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "9"),
         *("-subj", f"/CN={name}", "-addext", "keyUsage=critical,keyCertSign", "-keyout", f"{name}.key"),
-        *("-out", f"{name}.crt", *of_another),
+        *("-out", f"{name}.crt", *issuer_options),
     )
 
 

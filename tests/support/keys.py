@@ -1,4 +1,4 @@
-"""Keys in every instance, and what the servers say of themselves."""
+"""Write and count test keys on several Redis instances, given as {name: Instance}."""
 
 import time
 
@@ -7,8 +7,8 @@ import redis
 KEYS = 10_000
 
 
-def fill(everyone, count=KEYS):
-    for instance in everyone.values():
+def fill(all_instances, count=KEYS):
+    for instance in all_instances.values():
         client = instance.redis()
         client.flushall()
         pipeline = client.pipeline(transaction=False)
@@ -17,30 +17,30 @@ def fill(everyone, count=KEYS):
         pipeline.execute()
 
 
-def counts(everyone):
-    return {name: instance.redis().dbsize() for name, instance in everyone.items()}
+def counts(all_instances):
+    return {name: instance.redis().dbsize() for name, instance in all_instances.items()}
 
 
-def all_have(everyone, count=KEYS):
-    return dict.fromkeys(everyone, count)
+def all_have(all_instances, count=KEYS):
+    return dict.fromkeys(all_instances, count)
 
 
-def in_effect(everyone, name):
-    return {instance.redis().config_get(name)[name] for instance in everyone.values()}
+def in_effect(all_instances, name):
+    return {instance.redis().config_get(name)[name] for instance in all_instances.values()}
 
 
-def restart(everyone):
-    for instance in everyone.values():
+def restart(all_instances):
+    for instance in all_instances.values():
         instance.run(f"systemctl restart {instance.unit}")
 
 
 def save(instance, command="save"):
-    """SAVE, or BGSAVE, as soon as the server takes no snapshot of its own: ten thousand new keys make it take one."""
-    until = time.monotonic() + 10
+    """Run SAVE or BGSAVE, retrying while an automatic snapshot is in progress. 10,000 new keys trigger one."""
+    deadline = time.monotonic() + 10
     while True:
         try:
             return getattr(instance.redis(), command)()
         except redis.ResponseError as error:
-            if "in progress" not in str(error) or time.monotonic() > until:
+            if "in progress" not in str(error) or time.monotonic() > deadline:
                 raise
             time.sleep(0.1)

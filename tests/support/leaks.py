@@ -1,8 +1,8 @@
-"""Where a secret must not appear on a machine, and whether it does."""
+"""Search a machine for leaked secrets."""
 
 import base64
 
-# Where each program's words may end up.
+# Commands that print the places where a secret could leak.
 PLACES = {
     "arguments": "ps -ewwo args",
     "environment": "cat /proc/[0-9]*/environ",
@@ -12,14 +12,14 @@ PLACES = {
 
 
 def contents(machine, secret, command):
-    """Return how many lines of what a command says have a secret, as it is or as Python quotes it.
+    """Return the number of lines in a command's output that contain the secret, verbatim or escaped by Python.
 
-    It travels encoded, lest the test be the leak.
+    The secret is sent in base64, so that the search itself does not leak it.
     """
     quoted = repr(secret)[1:-1]
     pattern = base64.b64encode("\n".join({secret, quoted, repr(quoted)[1:-1]}).encode()).decode()
-    found = machine.host.run(
+    result = machine.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
         f" && ({command}) 2> /dev/null | grep --text --count --fixed-strings --file $pattern; rm $pattern"
     )
-    return int(found.stdout.strip())
+    return int(result.stdout.strip())

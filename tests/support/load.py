@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Load as an application makes it, and the account of it: what was acknowledged, is it there, and how long was nothing.
+"""A Redis workload that verifies that every acknowledged write exists, and measures gaps in availability.
 
     tests/support/load.py --sentinel 10.213.5.11:26379 --sentinel 10.213.5.12:26379 --name cache --seconds 20
-    tests/support/load.py --address 10.213.5.11:6379 --json found.json   one server, until SIGTERM
+    tests/support/load.py --address 10.213.5.11:6379 --json result.json   one server, until SIGTERM
 
-The passwords are in REDIS_PASSWORD and SENTINEL_PASSWORD. Every write has a key of its own, and a number is used once:
-one whose reply was lost may be there or not, so it counts as failed, and the next attempt has the next number.
+Set the passwords in REDIS_PASSWORD and SENTINEL_PASSWORD. Each write has a unique key. A write whose reply was lost may
+or may not have been applied, so it counts as failed and its key is not reused.
 """
 
 import argparse
@@ -26,14 +26,14 @@ from redis.retry import Retry
 from redis.sentinel import MasterNotFoundError, Sentinel
 from write_ledger import Errors, Write, gaps, gather, key_of, missing
 
-# A host that is paused or cut off answers nothing: this is how long an attempt waits for it. A switchover holds writes
-# for longer, and then an attempt that gives up in time finds the new primary sooner.
+# Seconds to wait for a paused or partitioned host. This is shorter than the write pause of a switchover, so that
+# clients find the new primary sooner.
 PATIENCE = 0.5
 RETRY_AFTER = (0.02, 0.05)
 
 
 class Load:
-    """Writers and a reader until the block ends: on what the Sentinels call the primary, or on one `address` alone."""
+    """Writers and a reader that run during a `with` block, against the Sentinels' primary or a single `address`."""
 
     def __init__(
         self,
@@ -48,9 +48,9 @@ class Load:
         user=None,
         shown=None,
     ):
-        """`ca` is the file with the CAs of servers that speak TLS; `user` logs in, `default` where it is left out.
+        """`ca` is the CA file and enables TLS. `user` is the ACL user, by default `default`.
 
-        `shown` is what redis-py is told to show a certificate, to servers that ask for one.
+        `shown` contains the redis-py options for a client certificate.
         """
         self.user = user
         self.sentinels, self.name, self.address = list(sentinels), name, address
@@ -63,7 +63,7 @@ class Load:
         self.began = time.monotonic()
         self.ended = None
         self.errors = Errors(self.began)
-        self.writes = [[] for _ in range(writers)]  # each list has one thread that appends
+        self.writes = [[] for _ in range(writers)]  # one list per writer thread
         self.reads = []
         self.reads_wrong = 0
         self._lost = None
@@ -85,33 +85,33 @@ class Load:
             thread.join()
 
     def client(self, patience=PATIENCE):
-        """Return a client of its own. The library repeats nothing by itself, so each attempt is one that is counted."""
+        """Return a new client without retries, so that every failed attempt is counted."""
         options = {
             "socket_timeout": patience,
             "socket_connect_timeout": patience,
             "retry": Retry(NoBackoff(), 0),
             "protocol": 2,
-            # it would look for its version on the disk, for each connection
+            # Otherwise redis-py reads its version from disk for every connection.
             "driver_info": None,
             **self.encrypted,
         }
-        own = {**options, "username": self.user, "password": self.password, "decode_responses": True}
+        server_options = {**options, "username": self.user, "password": self.password, "decode_responses": True}
         if self.address:
-            return redis.Redis(*self.address, **own)
-        # Shuffled, as among applications on many hosts. Not shared: redis-py moves the Sentinel that answered to the
-        # front of the list, and two threads that do so at once can lose one.
-        some = random.sample(self.sentinels, len(self.sentinels))
-        asked = Sentinel(some, sentinel_kwargs={**options, "password": self.sentinel_password}, **own)
-        return asked.master_for(self.name)
+            return redis.Redis(*self.address, **server_options)
+        # Shuffle to simulate applications on many hosts. Each client needs its own list: redis-py moves the responding
+        # Sentinel to the front, and concurrent moves can drop an entry.
+        shuffled = random.sample(self.sentinels, len(self.sentinels))
+        sentinel = Sentinel(shuffled, sentinel_kwargs={**options, "password": self.sentinel_password}, **server_options)
+        return sentinel.master_for(self.name)
 
     def _failed(self, error, client):
         self.errors.note(error, time.monotonic())
-        # A connection that was refused a write may still lead to the old primary: the Sentinels are asked anew.
+        # The connection may still point to the old primary. Reconnecting queries the Sentinels again.
         client.connection_pool.disconnect()
         self._stop.wait(random.uniform(*RETRY_AFTER))
 
     def numbers(self, _writer):
-        """Return the numbers of the keys that a writer tries, without an end."""
+        """Return an endless iterator of key numbers for a writer."""
         return itertools.count(1)
 
     def _write(self, writer):
@@ -121,7 +121,7 @@ class Load:
             sent = time.monotonic()
             try:
                 client.set(key_of(self.run, writer, n), n)
-            except Exception as error:  # whatever it is, an application would see it
+            except Exception as error:  # Any error would be visible to an application.
                 self._failed(error, client)
                 continue
             write = Write(writer, n, sent, time.monotonic())
@@ -134,57 +134,57 @@ class Load:
         while not self._stop.is_set():
             try:
                 write = random.choice(self._recent) if self._recent else None
-                answer = client.get(write.key(self.run)) if write else client.ping() and None
+                reply = client.get(write.key(self.run)) if write else client.ping() and None
             except Exception as error:
                 self._failed(error, client)
                 continue
             self.reads.append(time.monotonic())
-            self.reads_wrong += bool(write) and answer != str(write.n)
+            self.reads_wrong += bool(write) and reply != str(write.n)
             self._stop.wait(self.interval)
 
     def silent(self):
-        """Return for how many seconds no write of anyone has been acknowledged."""
+        """Return the seconds since the last acknowledged write."""
         return time.monotonic() - max([self.began, *(each[-1].at for each in self.writes if each)])
 
     def wait_steady(self, seconds=1.0, within=60):
-        """Wait until every writer has gone on without an error for that long."""
-        until = time.monotonic() + within
+        """Wait until all writers have run without errors for `seconds`. Raise TimeoutError after `within` seconds."""
+        deadline = time.monotonic() + within
         while True:
             now = time.monotonic()
-            all_write = all(each and now - each[-1].at < PATIENCE for each in self.writes)
-            if all_write and now - max(self.errors.last, self.began) >= seconds:
+            all_are_writing = all(each and now - each[-1].at < PATIENCE for each in self.writes)
+            if all_are_writing and now - max(self.errors.last, self.began) >= seconds:
                 return
-            if now > until:
+            if now > deadline:
                 raise TimeoutError(f"no steady load within {within} s; errors: {self.errors.kinds}")
             time.sleep(0.05)
 
     def verify(self, within=30):
-        """Ask the primary of now for every write that was acknowledged; returns those that it does not have."""
-        until = time.monotonic() + within
+        """Return the acknowledged writes that are missing on the current primary. Retry errors for `within` seconds."""
+        deadline = time.monotonic() + within
         while True:
             client = self.client(patience=5)
             try:
                 if client.execute_command("ROLE")[0] != "master":
-                    raise MasterNotFoundError("the server that was asked is a replica")
+                    raise MasterNotFoundError("the queried server is a replica")
                 lost = missing(client, self.run, [write for each in self.writes for write in each])
                 if lost and client.info("stats")["evicted_keys"]:
-                    raise RuntimeError("the server evicts keys: what is missing says nothing")
+                    raise RuntimeError("the server has evicted keys, so missing keys do not indicate lost writes")
                 self._lost = lost
                 return lost
             except redis.RedisError:
-                if time.monotonic() > until:
+                if time.monotonic() > deadline:
                     raise
                 time.sleep(0.2)
 
     def forget(self):
-        """Delete what was written."""
+        """Delete the keys that the workload wrote."""
         client = self.client(patience=5)
         for each in self.writes:
             for begin in range(0, len(each), 500):
                 client.unlink(*(write.key(self.run) for write in each[begin : begin + 500]))
 
     def gaps(self):
-        """Return each time in which no write was acknowledged, and when it began."""
+        """Return (duration, start time) of each interval without an acknowledged write."""
         return gaps([write.at for each in self.writes for write in each], self.began, self.ended or time.monotonic())
 
     def result(self):
@@ -194,30 +194,30 @@ class Load:
 
 
 def main():
-    def place(text):
+    def parse_endpoint(text):
         host, _, port = text.rpartition(":")
         return host, int(port)
 
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    where = parser.add_mutually_exclusive_group(required=True)
-    where.add_argument("--sentinel", type=place, action="append", default=[], help="host:port, repeated")
-    where.add_argument("--address", type=place, help="host:port of one server")
-    parser.add_argument("--name", help="of the deployment, as the Sentinels call it")
-    parser.add_argument("--ca", help="file with the CAs of servers that speak TLS; plain text where left out")
-    parser.add_argument("--user", help="to log in as, `default` where left out")
+    target = parser.add_mutually_exclusive_group(required=True)
+    target.add_argument("--sentinel", type=parse_endpoint, action="append", default=[], help="host:port, repeated")
+    target.add_argument("--address", type=parse_endpoint, help="host:port of one server")
+    parser.add_argument("--name", help="Sentinel master name")
+    parser.add_argument("--ca", help="CA file; enables TLS")
+    parser.add_argument("--user", help="ACL user (default: default)")
     parser.add_argument("--writers", type=int, default=4)
-    parser.add_argument("--rate", type=float, default=240, help="writes a second, of all writers")
-    parser.add_argument("--seconds", type=float, help="until SIGTERM when left out")
-    parser.add_argument("--json", help="file for the whole account, each acknowledged write included")
+    parser.add_argument("--rate", type=float, default=240, help="total writes per second")
+    parser.add_argument("--seconds", type=float, help="duration (default: until SIGTERM)")
+    parser.add_argument("--json", help="file for the full result, including every acknowledged write")
     args = parser.parse_args()
-    end = threading.Event()
+    stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: end.set())
+        signal.signal(number, lambda *_: stop.set())
     passwords = {"password": os.environ.get("REDIS_PASSWORD"), "sentinel_password": os.environ.get("SENTINEL_PASSWORD")}
     options = {key: getattr(args, key) for key in ("address", "ca", "user", "writers", "rate")}
     load = Load(args.sentinel, args.name, **options, **passwords)
     with load:
-        end.wait(args.seconds)
+        stop.wait(args.seconds)
     try:
         load.verify(within=0 if args.address else 30)
     except redis.RedisError as error:

@@ -23,7 +23,7 @@ THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_share": float
 
 
 def diagnose(deployment, app=None, hidden=()):
-    """Return a Look without an exit code. Fail if it contains a server password or one of the `hidden` strings.
+    """Return a DoctorReport without an exit code. Fail if it contains a server password or a `hidden` string.
 
     `app` is doctor_probe's option of that name; it is probed on the first host.
     """

@@ -1,6 +1,6 @@
-"""What is watched and what watches, as tests see it: machines of an inventory, and what Prometheus says of them.
+"""The monitored machines of an inventory, and queries to their Prometheus server.
 
-Worked out here from the inventory and the role's defaults, on purpose not by the role's own code.
+Expected values are derived from the inventory and the role's defaults, independently of the role's code.
 """
 
 import functools
@@ -18,12 +18,12 @@ FETCH = "import sys, urllib.request as u; sys.stdout.write(u.urlopen(sys.argv[1]
 
 
 def read(inventory):
-    """Return the machines of an inventory by the name of their first host; none where monitoring is disabled."""
-    said = {group: host_vars_of(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
+    """Return the machines by the name of their first inventory host, or {} if monitoring is disabled."""
+    hosts_by_group = {group: host_vars_of(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
     machines = {}
-    is_enabled = any(host_vars.get("cistern_monitoring") for host_vars in said["monitoring"].values())
+    is_enabled = any(host_vars.get("cistern_monitoring") for host_vars in hosts_by_group["monitoring"].values())
     for group in GROUPS if is_enabled else ():
-        for name, host_vars in said[group].items():
+        for name, host_vars in hosts_by_group[group].items():
             address = host_vars.get("ansible_host", name)
             machine = machines.setdefault(address, Machine(name, host_vars))
             machine.hosts.setdefault(name, host_vars)
@@ -32,7 +32,7 @@ def read(inventory):
 
 
 class Machine:
-    """One machine; `groups` are its inventory hosts by group, `units` its programs, each with where it listens."""
+    """A machine. `groups` is {group: inventory hosts} and `units` is {monitoring unit: (address, port)}."""
 
     def __init__(self, name, host_vars):
         self.name, self.vars, self.hosts, self.groups = name, host_vars, {}, {}
@@ -46,36 +46,36 @@ class Machine:
         return ssh(self.vars, self.address)
 
     def run(self, command):
-        """Run a shell command as root; it must succeed. Returns its output."""
+        """Run a shell command as root, require success and return its output."""
         return self.host.check_output(command)
 
     @property
-    def watches(self):
+    def runs_prometheus(self):
         return "monitoring" in self.groups
 
     @property
     def units(self):
         host_vars = self.vars
-        at = (
+        address = (
             host_vars["monitoring_address"]
             or host_vars.get("redis_address")
             or host_vars.get("citus_address")
             or self.address
         )
-        found = {"prometheus-node-exporter.service": (at, host_vars["monitoring_node_port"])}
+        units = {"prometheus-node-exporter.service": (address, host_vars["monitoring_node_port"])}
         if {"redis", "redis_sentinel"} & set(self.groups):
-            found["prometheus-redis-exporter.service"] = (at, host_vars["monitoring_redis_port"])
+            units["prometheus-redis-exporter.service"] = (address, host_vars["monitoring_redis_port"])
         if "citus" in self.groups:
-            found["prometheus-postgres-exporter.service"] = (at, host_vars["monitoring_postgresql_port"])
-        if self.watches:
+            units["prometheus-postgres-exporter.service"] = (address, host_vars["monitoring_postgresql_port"])
+        if self.runs_prometheus:
             bind = host_vars["monitoring_bind"]
-            found["prometheus.service"] = (bind, host_vars["monitoring_prometheus_port"])
-            found["prometheus-alertmanager.service"] = (bind, host_vars["monitoring_alertmanager_port"])
-        return found
+            units["prometheus.service"] = (bind, host_vars["monitoring_prometheus_port"])
+            units["prometheus-alertmanager.service"] = (bind, host_vars["monitoring_alertmanager_port"])
+        return units
 
     @property
     def redis_addresses(self):
-        """Where servers of the machine are asked beside the loopback."""
+        """The non-loopback addresses on which the exporter connects to the machine's Redis servers."""
         binds = [
             host_vars[name][0]
             for host_vars in self.hosts.values()
@@ -85,11 +85,11 @@ class Machine:
         return {each.lstrip("-") for each in binds} - {"127.0.0.1", "::1", "0.0.0.0", "::", "*"}
 
     def fetch(self, unit, path):
-        """Return what a program of the machine answers, asked there."""
+        """Return the body of an HTTP request to one of the units, sent from the machine itself."""
         address, port = self.units[unit]
         address = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address, address)
-        place = f"[{address}]" if ":" in address else address
-        return self.run(shlex.join(["python3", "-c", FETCH, f"http://{place}:{port}{path}"]))
+        url_host = f"[{address}]" if ":" in address else address
+        return self.run(shlex.join(["python3", "-c", FETCH, f"http://{url_host}:{port}{path}"]))
 
     def prometheus(self, path):
         return json.loads(self.fetch("prometheus.service", f"/api/v1/{path}"))["data"]
@@ -105,17 +105,17 @@ class Machine:
         return {(each["labels"]["job"], each["labels"]["instance"]): each["health"] for each in found}
 
 
-def wanted_targets(machines, watcher):
-    """Return what a machine that watches has to ask, (job, instance)."""
-    found = {("prometheus", watcher.groups["monitoring"][0]), ("alertmanager", watcher.groups["monitoring"][0])}
+def wanted_targets(machines, server):
+    """Return the set of (job, instance) that a Prometheus server must scrape."""
+    targets = {("prometheus", server.groups["monitoring"][0]), ("alertmanager", server.groups["monitoring"][0])}
     for machine in machines.values():
-        found.add(("node", machine.name))
-        found |= {("redis", name) for name in machine.groups.get("redis", [])}
-        found |= {("postgresql", name) for name in machine.groups.get("citus", [])}
+        targets.add(("node", machine.name))
+        targets |= {("redis", name) for name in machine.groups.get("redis", [])}
+        targets |= {("postgresql", name) for name in machine.groups.get("citus", [])}
         replicated = [name for name in machine.groups.get("redis", []) if _mode(machine, name) == SENTINELS]
-        watching = machine.groups.get("redis_sentinel", [])[:1] or replicated[:1]
-        found |= {(SENTINELS, name) for name in watching if machine.hosts[name]["monitoring_sentinels"]}
-    return found
+        sentinel_hosts = machine.groups.get("redis_sentinel", [])[:1] or replicated[:1]
+        targets |= {(SENTINELS, name) for name in sentinel_hosts if machine.hosts[name]["monitoring_sentinels"]}
+    return targets
 
 
 def _mode(machine, name):
@@ -123,5 +123,5 @@ def _mode(machine, name):
 
 
 def thresholds():
-    """Return the role's baseline."""
+    """Return the role's default alert thresholds."""
     return yaml.safe_load((ROOT / "plugins/plugin_utils/monitoring/data/thresholds.yml").read_text(encoding="utf-8"))

@@ -1,6 +1,6 @@
-"""The nodes of a Citus cluster, as tests see them: what the inventory says of each, and real connections to it.
+"""The Citus nodes of an inventory: their expected settings, and SSH and PostgreSQL connections to them.
 
-Worked out here from the inventory and the role's defaults, on purpose not by the role's own code.
+Expected values are derived from the inventory and the role's defaults, independently of the role's code.
 """
 
 import functools
@@ -14,7 +14,7 @@ PREFIXES = ("citus_", "postgresql_", "firewall_")
 
 
 def read(inventory, group="citus"):
-    """Return the nodes of an inventory, or of several laid over each other, by name."""
+    """Return {name: Node} for a group. `inventory` is a path or a list of paths."""
     coordinators = host_vars_of(inventory, "citus_coordinator", "citus", PREFIXES)
     found = host_vars_of(inventory, group, "citus", PREFIXES)
     return {name: Node(name, host_vars, name in coordinators) for name, host_vars in found.items()}
@@ -30,7 +30,7 @@ def workers_of(nodes):
 
 
 class Node:
-    """One node: `vars` are its variables; `host` runs commands as root; `rows()` asks as the superuser."""
+    """A Citus node. `vars` are its variables, `host` runs commands as root and `rows()` queries as the superuser."""
 
     def __init__(self, name, host_vars, coordinates):
         self.name, self.vars, self.coordinates = name, host_vars, coordinates
@@ -46,11 +46,11 @@ class Node:
         return ssh(self.vars, self.address)
 
     def run(self, command):
-        """Run a shell command as root; it must succeed. Returns its output."""
+        """Run a shell command as root, require success and return its output."""
         return self.host.check_output(command)
 
     def rows(self, query, database=None):
-        """Return what a query finds, asked on the host as the superuser; each row is a dict."""
+        """Run a query on the host as the superuser and return its rows as dicts."""
         inner = f"SELECT coalesce(json_agg(q), '[]') FROM ({query}) q"
         command = ["psql", "-XAtq", "-p", str(self.vars["citus_port"]), "-d", database or self.vars["citus_database"]]
         text = self.host.run(f"cd /; runuser -u postgres -- {shlex.join([*command, '-c', inner])}")
@@ -70,9 +70,9 @@ class Node:
         assert done.succeeded, done.stderr
         return done.stdout
 
-    def connect(self, **more):
-        """Connect from this machine, as the application does: over TLS, its certificate verified, with the password."""
-        return psycopg.connect(**{**self.place(), **more})
+    def connect(self, **overrides):
+        """Connect from the controller as the application does: with its password and a verified TLS certificate."""
+        return psycopg.connect(**{**self.place(), **overrides})
 
     def place(self):
         return {
@@ -88,5 +88,5 @@ class Node:
         }
 
     def started(self):
-        """Return when the server started, as it says."""
+        """Return pg_postmaster_start_time() as a string."""
         return self.value("SELECT pg_postmaster_start_time()::text AS t", "postgres")

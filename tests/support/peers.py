@@ -1,62 +1,64 @@
-"""The ports that the firewall of a machine guards, and whether another one is among those that reach them.
+"""The ports that a machine's firewall must protect, and the machines that may connect to them.
 
-Worked out here from the inventory, on purpose not by the role's own code.
+Expected values are derived from the inventory, independently of the role's code.
 """
 
 import ipaddress
 
 
-def closed(target, stranger):
-    """Return {name: [address, port, []]} of the ports of a machine that another one must not reach."""
-    found = {}
-    for name, host_vars, address, port, lets_in in _ports(target, stranger):
-        if host_vars.get("cistern_firewall") and not lets_in:
-            found[name] = [address, int(port), []]
-    return found
+def closed(target, client):
+    """Return {name: [address, port, []]} for the ports of `target` that `client` must not reach."""
+    blocked = {}
+    for name, host_vars, address, port, is_allowed in _ports(target, client):
+        if host_vars.get("cistern_firewall") and not is_allowed:
+            blocked[name] = [address, int(port), []]
+    return blocked
 
 
 def guarded(target):
-    """Return the ports of a machine that have rules."""
+    """Return the ports of a machine that have firewall rules."""
     return {
-        int(port) for _name, host_vars, _at, port, _in in _ports(target, target) if host_vars.get("cistern_firewall")
+        int(port)
+        for _name, host_vars, _address, port, _is_allowed in _ports(target, target)
+        if host_vars.get("cistern_firewall")
     }
 
 
 def _ports(target, other):
-    """Yield (name, variables, address, port, whether the other machine is let in)."""
-    asks = {each.vars["redis_deployment"] for each in other.instances}
-    watches = {watched.name for each in other.sentinels for watched in each.watches.values()}
+    """Yield (name, variables, address, port, whether `other` may connect) for each port of `target`."""
+    own_deployments = {each.vars["redis_deployment"] for each in other.instances}
+    sentinel_deployments = {deployment.name for each in other.sentinels for deployment in each.monitors.values()}
     for each in target.instances:
-        deployment, at = each.vars["redis_deployment"], reached(each.vars)
+        deployment, redis_address = each.vars["redis_deployment"], reached(each.vars)
         port, *bus = each.ports()
-        lets_in = other.apps or deployment in asks | watches or _allows(each.vars, other)
-        yield f"port {port} of {each}", each.vars, at, port, lets_in
+        is_allowed = other.apps or deployment in own_deployments | sentinel_deployments or _allows(each.vars, other)
+        yield f"port {port} of {each}", each.vars, redis_address, port, is_allowed
         for port in bus:
-            yield f"the bus of {each}", each.vars, at, port, deployment in asks
+            yield f"the bus of {each}", each.vars, redis_address, port, deployment in own_deployments
     for each in target.sentinels:
-        monitored = {watched.name for watched in each.watches.values()}
-        lets_in = other.apps or monitored & (asks | watches) or _allows(each.vars, other)
-        yield f"the Sentinel of {each}", each.vars, reached(each.vars), each.host.sentinel_port, lets_in
+        monitored = {deployment.name for deployment in each.monitors.values()}
+        is_allowed = other.apps or monitored & (own_deployments | sentinel_deployments) or _allows(each.vars, other)
+        yield f"the Sentinel of {each}", each.vars, reached(each.vars), each.host.sentinel_port, is_allowed
     for each in target.nodes:
         rules = [rule["address"] for rule in each.vars["citus_hba"] if rule.get("address")]
-        lets_in = other.nodes or _allows(each.vars, other, each.vars["citus_clients"], rules)
-        yield f"the PostgreSQL of {each}", each.vars, each.vars["citus_address"], each.vars["citus_port"], lets_in
-    for unit, (address, port) in (target.watched.units if target.watched else {}).items():
+        is_allowed = other.nodes or _allows(each.vars, other, each.vars["citus_clients"], rules)
+        yield f"the PostgreSQL of {each}", each.vars, each.vars["citus_address"], each.vars["citus_port"], is_allowed
+    for unit, (address, port) in (target.monitored.units if target.monitored else {}).items():
         if unit.endswith("-exporter.service"):
-            lets_in = other.watches or _allows(target.watched.vars, other)
-            yield f"{unit} of {target}", target.watched.vars, address, port, lets_in
+            is_allowed = other.runs_prometheus or _allows(target.monitored.vars, other)
+            yield f"{unit} of {target}", target.monitored.vars, address, port, is_allowed
 
 
 def reached(host_vars):
-    """Return where another machine would knock: the address that others are told, else that of the machine."""
+    """Return the address that other machines connect to: redis_address, or else ansible_host."""
     return host_vars.get("redis_address") or host_vars.get("ansible_host")
 
 
-def _allows(host_vars, other, *more):
-    networks = [*host_vars.get("firewall_allow", []), *(each for listed in more for each in listed)]
-    own = [other.address, *other.vars.get("firewall_addresses", [])]
+def _allows(host_vars, other, *network_lists):
+    networks = [*host_vars.get("firewall_allow", []), *(each for listed in network_lists for each in listed)]
+    addresses = [other.address, *other.vars.get("firewall_addresses", [])]
     return any(
         network == "all" or ipaddress.ip_address(address) in ipaddress.ip_network(network)
-        for address in own
+        for address in addresses
         for network in networks
     )

@@ -1,7 +1,7 @@
-"""A playbook run by a process that has Ansible loaded: a second of processor time less than `ansible-playbook` takes.
+"""Run playbooks from a fork server that has preloaded Ansible, which saves one CPU second per run.
 
-What runs is the same program, with the same words and environment. What Ansible keeps of a run among its temporary
-files, such as modules packed for hosts, serves the next one.
+The arguments and environment are those of ansible-playbook. Runs share Ansible's temporary files, such as packaged
+modules.
 """
 
 import atexit
@@ -32,18 +32,18 @@ CONFIGURATION = {
 
 
 class Play:
-    """What of subprocess.Popen the tests use; its workers have sessions of their own, as those of Ansible have."""
+    """A playbook run with a subset of the subprocess.Popen interface. Its workers run in their own sessions."""
 
-    def __init__(self, words):
-        reads, writes = os.pipe()
-        output = multiprocessing.reduction.DupFd(writes)
-        self._process = _server().Process(target=_run, args=(words, dict(os.environ), output))
+    def __init__(self, arguments):
+        read_end, write_end = os.pipe()
+        output = multiprocessing.reduction.DupFd(write_end)
+        self._process = _server().Process(target=_run, args=(arguments, dict(os.environ), output))
         self._process.start()
-        # a test that fails may leave it behind, and nobody would end before it has
-        atexit.register(self._leave)
-        os.close(writes)
+        # A failed test may leave the run behind, which would prevent pytest from exiting.
+        atexit.register(self._kill_if_running)
+        os.close(write_end)
         self.pid = self._process.pid
-        self.stdout = io.TextIOWrapper(os.fdopen(reads, "rb"), encoding="utf-8", errors="replace")
+        self.stdout = io.TextIOWrapper(os.fdopen(read_end, "rb"), encoding="utf-8", errors="replace")
 
     @property
     def returncode(self):
@@ -58,7 +58,7 @@ class Play:
             raise subprocess.TimeoutExpired("ansible-playbook", timeout)
         return self.returncode
 
-    def _leave(self):
+    def _kill_if_running(self):
         if self.poll() is None:
             faults.kill_run(self)
 
@@ -66,21 +66,21 @@ class Play:
         self._process.kill()
 
     def communicate(self, timeout=None):
-        """Return (what it printed and was not read yet, None); one that takes longer is killed with its workers."""
-        late = threading.Timer(timeout or threading.TIMEOUT_MAX, faults.kill_run, [self])
-        late.daemon = True
-        late.start()
+        """Return (remaining output, None). On timeout, kill the run and its workers and raise TimeoutExpired."""
+        timer = threading.Timer(timeout or threading.TIMEOUT_MAX, faults.kill_run, [self])
+        timer.daemon = True
+        timer.start()
         output = self.stdout.read()
         self.wait()
-        if late.finished.is_set():
+        if timer.finished.is_set():
             raise subprocess.TimeoutExpired("ansible-playbook", timeout, output)
-        late.cancel()
+        timer.cancel()
         return output, None
 
 
 @functools.cache
 def _server():
-    # it reads its configuration as it is loaded
+    # Ansible reads its configuration on import.
     os.environ.update(CONFIGURATION)
     context = multiprocessing.get_context("forkserver")
     context.set_forkserver_preload(list(LOADED))
@@ -102,7 +102,7 @@ def _cache_collection_bytecode():
     Loader.get_code = get_code
 
 
-def _run(words, environment, output):
+def _run(arguments, environment, output):
     os.setsid()
     os.chdir(instances.ROOT)
     os.environ.clear()
@@ -114,5 +114,5 @@ def _run(words, environment, output):
     from ansible.cli.playbook import PlaybookCLI
 
     _cache_collection_bytecode()
-    sys.argv = ["ansible-playbook", *words]
+    sys.argv = ["ansible-playbook", *arguments]
     PlaybookCLI.cli_executor(sys.argv)

@@ -1,4 +1,4 @@
-"""Every query that Cistern ships: those of the rules, and those of the panels of the dashboards."""
+"""The PromQL queries in the collection's Prometheus rules and dashboard panels."""
 
 import json
 import re
@@ -15,7 +15,7 @@ SELECTOR = r"(?<![\w:\"$])([a-zA-Z_:][\w:]*)?(\{[^}]*\})?(?:\[[^\]]*\])?"
 
 
 def rules():
-    """The rules of Prometheus, each as it is written; `file` is the name of its file."""
+    """Yield each Prometheus rule, with the stem of its file name as `file`."""
     for path in sorted(FILES.glob("rules/*.yml")):
         for group in yaml.safe_load(path.read_text(encoding="utf-8"))["groups"]:
             for rule in group["rules"]:
@@ -35,7 +35,7 @@ def dashboards():
 
 
 def panels():
-    """Pairs of a dashboard's name and a panel that asks something."""
+    """Yield (dashboard name, panel) for each panel that is not a row."""
     for name, dashboard in dashboards().items():
         for panel in dashboard["panels"]:
             if panel["type"] != "row":
@@ -43,13 +43,13 @@ def panels():
 
 
 def filled(expr):
-    """A panel's query as Prometheus gets it with every variable at All."""
+    """Return a panel's query with every dashboard variable set to All."""
     expr = expr.replace("$__rate_interval", "5m")
     return re.sub(r"\$\w+", ".*", expr)
 
 
 def queries():
-    """Name and query of each recording rule and of each panel; an alert has an answer only while something is wrong."""
+    """Yield (name, query) for recording rules and panels. Alerts are omitted: they normally return no data."""
     for name, rule in records().items():
         yield name, rule["expr"]
     for name, panel in panels():
@@ -58,24 +58,24 @@ def queries():
 
 
 def selectors(expr):
-    """The series that an expression looks at: names with their braces."""
+    """Return the series selectors in an expression: metric names with their label matchers."""
     bare = re.sub(GROUPING, " ", expr)
-    kept = []
-    for found in re.finditer(SELECTOR, bare):
-        name, braces = found[1] or "", found[2] or ""
-        rest = bare[found.end() :].lstrip()
-        if not (name or braces) or (name in WORDS and not braces) or rest.startswith("(") or _in_string(bare, found):
+    result = []
+    for match in re.finditer(SELECTOR, bare):
+        name, braces = match[1] or "", match[2] or ""
+        rest = bare[match.end() :].lstrip()
+        if not (name or braces) or (name in WORDS and not braces) or rest.startswith("(") or _in_string(bare, match):
             continue
-        kept.append(name + braces)
-    return list(dict.fromkeys(kept))
+        result.append(name + braces)
+    return list(dict.fromkeys(result))
 
 
-def _in_string(text, found):
-    return text[: found.start()].count('"') % 2 == 1
+def _in_string(text, match):
+    return text[: match.start()].count('"') % 2 == 1
 
 
 def every_selector():
-    """Each selector of all rules and panels, with the first that uses it."""
+    """Return {selector: name of the first rule or panel that uses it}."""
     users = {}
     for name, expr in [*queries(), *((name, rule["expr"]) for name, rule in alerts().items())]:
         for selector in selectors(expr):

@@ -1,4 +1,4 @@
-"""A node of Citus that is restored without a server: folders with a text of which moment they are, and what obeys."""
+"""A fake Citus node for restore tests. A marker file in each data directory records its point in time."""
 
 import os
 import pwd
@@ -13,11 +13,11 @@ HBA = {"open": "open", "closed": "closed"}
 
 
 class Killed(BaseException):
-    """The run was killed before this step."""
+    """Simulates a run that is killed before a step."""
 
 
 class Steps:
-    """So many are taken, and no more; -1 is all of them."""
+    """Counts down `left` at each step and raises Killed at zero. With -1, it never does."""
 
     left = -1
 
@@ -27,17 +27,17 @@ class Steps:
             raise Killed
 
     def each(self, call):
-        """Return a function that is a step."""
+        """Wrap a function so that each call counts as a step."""
 
-        def one(*words, **more):
+        def wrapper(*args, **kwargs):
             self.take()
-            return call(*words, **more)
+            return call(*args, **kwargs)
 
-        return one
+        return wrapper
 
 
 class Node:
-    """`hba` says whether clients are let in, `fails` is {verb of a program, or start: exception}."""
+    """`hba` is "open" or "closed" to clients. `fails` is {job name or "start": exception to raise}."""
 
     def __init__(self, folder, steps=None):
         self.data, self.state, self.steps = folder / "15/citus", folder / "state", steps or Steps()
@@ -60,9 +60,9 @@ class Node:
         }
 
     def act(self, monkeypatch, rename=os.rename, write=journal.atomic.write):
-        """Let this be the machine on which a restore is made from now on."""
+        """Patch the restore code to operate on this node."""
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
-        for where, name, stand_in in (
+        for target, name, replacement in (
             (apply.systemd, "do", self.steps.each(self.stop)),
             (apply.systemd, "observe", lambda _unit: {"active": "active" if self.active else "inactive"}),
             (apply.unit_start, "run", self.steps.each(self.start)),
@@ -76,7 +76,7 @@ class Node:
             (client, "run", lambda *_words: None),
             (apply, "_stamp", self.stamp),
         ):
-            monkeypatch.setattr(where, name, stand_in)
+            monkeypatch.setattr(target, name, replacement)
 
     def stamp(self):
         self.stamps += 1
@@ -87,7 +87,7 @@ class Node:
         (self.data / "login").write_text(role, "utf-8")
 
     def write_hba(self, hba):
-        assert hba == "closed" or (self.data / "login").read_text("utf-8") == "chat_app_b", "clients have no login"
+        assert hba == "closed" or (self.data / "login").read_text("utf-8") == "chat_app_b", "clients cannot log in"
         self.hba = hba
 
     def stop(self, verb, _unit):
@@ -101,7 +101,7 @@ class Node:
         self.active = True
 
     def run(self, verb, request):
-        """As Programs do."""
+        """Record a backup job and simulate its result."""
         self.steps.take()
         self.requests.append((verb, request))
         if verb in self.fails:
@@ -111,11 +111,11 @@ class Node:
         return {"tables": {"messages": 7}}
 
     def restore(self, point="noon", **plan):
-        """Return a restore, as each phase makes it anew."""
+        """Return a new Restore, as the module creates one for each phase."""
         return apply.Restore(self.params["node"], self, {"point": point, **PLAN, "role": self.role(), **plan}, HBA)
 
     def role(self):
-        """Return as whom the application logs in, which the data of another time does not tell."""
+        """Return the application's current role, or "" during a restore, when the data may name an older one."""
         return (self.data / "login").read_text("utf-8") if journal.is_open(journal.read(self.state)) else ""
 
     def go(self, *phases, point="noon", **plan):
@@ -123,7 +123,7 @@ class Node:
             getattr(self.restore(point, **plan), phase)(*{"fetch": [{}], "finish": ["secret"]}.get(phase, []))
 
     def kill(self, steps, *phases, **plan):
-        """Go through phases and be killed before this step; return whether there was one."""
+        """Run the phases and raise Killed before step number `steps`. Return whether that step was reached."""
         self.steps.left = steps
         try:
             self.go(*phases, **plan)
@@ -134,11 +134,11 @@ class Node:
         return False
 
     def has(self):
-        """Return the moment of the data, and those of other folders beside it, '' for an empty one."""
-        beside = [path for path in self.data.parent.iterdir() if path != self.data]
-        files = [path / "moment" for path in (self.data, *beside)]
-        moments = [file.read_text("utf-8") if file.exists() else "" for file in files]
-        return moments[0], sorted(moments[1:])
+        """Return (marker of the data directory, sorted markers of its siblings). An empty directory has ""."""
+        siblings = [path for path in self.data.parent.iterdir() if path != self.data]
+        files = [path / "moment" for path in (self.data, *siblings)]
+        markers = [file.read_text("utf-8") if file.exists() else "" for file in files]
+        return markers[0], sorted(markers[1:])
 
     def serves(self):
         return self.active and self.hba == "open" and not (self.state / journal.CLOSED).exists()

@@ -1,6 +1,6 @@
-"""The Sentinels of an inventory, as tests see them: what the inventory says of each, and real connections to it.
+"""The Sentinels of an inventory: their expected settings, and SSH and Redis connections to them.
 
-Worked out here from the inventory and the role's defaults, on purpose not by the role's own code.
+Expected values are derived from the inventory and the role's defaults, independently of the role's code.
 """
 
 import instances
@@ -14,39 +14,39 @@ BASELINE = {"down-after-milliseconds": 5000, "failover-timeout": 60000, "paralle
 
 def read(inventory):
     """Return the Sentinels by the name of their host."""
-    everyone, running, watching = _hosts(inventory)
+    hosts, instance_names, sentinel_names = _hosts(inventory)
     deployments = {}
-    for host in [everyone[name] for name in running]:
+    for host in [hosts[name] for name in instance_names]:
         if host.vars["redis_mode"] == "sentinel":
             deployments.setdefault(host.vars["redis_deployment"], []).append(host)
-    found = {}
+    result = {}
     for name, members in deployments.items():
-        watchers = [everyone[host] for host in watching if name in _watches(everyone[host], deployments)]
+        dedicated = [hosts[host] for host in sentinel_names if name in _watches(hosts[host], deployments)]
         machines = {host.address: host for host in reversed(members)}
-        sentinels = watchers or list(reversed(machines.values()))
+        sentinels = dedicated or list(reversed(machines.values()))
         for host in sentinels:
-            if host.name not in running:
-                # it speaks as those that it watches do
+            if host.name not in instance_names:
+                # A dedicated Sentinel host uses the TLS settings of the deployments that it monitors.
                 host.vars.update({variable: members[0].vars[variable] for variable in OF_ITS_DEPLOYMENT})
-            sentinel = found.setdefault(host.name, Sentinel(host))
-            sentinel.watches[members[0].vars["redis_sentinel_master_name"] or name] = Watched(name, members, sentinels)
-    return found
+            sentinel = result.setdefault(host.name, Sentinel(host))
+            sentinel.monitors[members[0].vars["redis_sentinel_master_name"] or name] = Watched(name, members, sentinels)
+    return result
 
 
 def _watches(host, deployments):
-    """Return what a host of the group redis_sentinel watches: deployments it names, those of its machine, or all."""
-    here = [name for name, members in deployments.items() if host.address in [each.address for each in members]]
-    return host.vars["redis_sentinel_deployments"] or here or list(deployments)
+    """Return the deployments that a redis_sentinel host monitors: the listed ones, else local ones, else all."""
+    local = [name for name, members in deployments.items() if host.address in [each.address for each in members]]
+    return host.vars["redis_sentinel_deployments"] or local or list(deployments)
 
 
 def _hosts(inventory):
     """Return all hosts by name, the names of the instances, and those of the group redis_sentinel."""
-    running, watching = instances.read(inventory), instances.read(inventory, "redis_sentinel")
-    return {**watching, **running}, list(running), list(watching)
+    redis_hosts, sentinel_hosts = instances.read(inventory), instances.read(inventory, "redis_sentinel")
+    return {**sentinel_hosts, **redis_hosts}, list(redis_hosts), list(sentinel_hosts)
 
 
 class Watched:
-    """A deployment as its Sentinels should know it; places are (address, port)."""
+    """The expected state of a monitored deployment. Members and Sentinels are identified by (address, port)."""
 
     def __init__(self, name, members, sentinels):
         host_vars = members[0].vars
@@ -59,48 +59,48 @@ class Watched:
 
 
 def place(host, announced, port):
-    """Return (address, port); a name in large letters is the same in small ones."""
+    """Return the announced (address, port). Host names are converted to lowercase."""
     return host.vars["redis_address"].lower(), int(host.vars[announced] or port)
 
 
 class Sentinel:
-    """One Sentinel: `watches` are its deployments by monitor name; `redis()` is a client of its own."""
+    """A Sentinel. `monitors` is {master name: deployment}, and `redis()` returns a new client."""
 
     def __init__(self, host):
         self.name = host.name
         self.host = host
         self.vars = host.vars
         self.place = place(host, "redis_sentinel_announce_port", host.sentinel_port)
-        self.watches = {}
-        self._doors = {}
+        self.monitors = {}
+        self._tunnel_instances = {}
 
     def __repr__(self):
         return self.name
 
     def run(self, command):
-        """Run a shell command as root; it must succeed. Returns its output."""
+        """Run a shell command as root, require success and return its output."""
         return self.host.run(command)
 
     def redis(self, password=None, port=None):
-        """Return a client through an SSH tunnel, as the Sentinel may be out of reach from here."""
+        """Return a client that connects through an SSH tunnel, because the Sentinel may be unreachable directly."""
         port = port or self.host.sentinel_port
-        if port not in self._doors:
-            door = {"redis_tls_port" if self.host.by_tls else "redis_port": port}
-            host_vars = {**self.vars, "redis_bind": self.vars["redis_sentinel_bind"], **door}
-            self._doors[port] = instances.Instance(self.name, host_vars)
+        if port not in self._tunnel_instances:
+            port_variable = {"redis_tls_port" if self.host.by_tls else "redis_port": port}
+            host_vars = {**self.vars, "redis_bind": self.vars["redis_sentinel_bind"], **port_variable}
+            self._tunnel_instances[port] = instances.Instance(self.name, host_vars)
         password = self.vars["redis_sentinel_password"] if password is None else password
-        return self._doors[port].redis(password=password, socket_timeout=5)
+        return self._tunnel_instances[port].redis(password=password, socket_timeout=5)
 
     def pid(self):
         return int(self.run(f"systemctl show --property MainPID --value {UNIT}"))
 
     def master(self, name, **options):
-        """Return what it says of a deployment's primary."""
+        """Return the SENTINEL MASTER reply as a dict."""
         reply = pairs(self.redis(**options).execute_command("SENTINEL", "MASTER", name))
         return {**reply, "ip": reply["ip"].lower()}
 
     def others(self, command, name, **options):
-        """Return the replicas or the Sentinels that it knows, by place."""
+        """Return the SENTINEL REPLICAS or SENTINEL SENTINELS reply as {(address, port): fields}."""
         found = map(pairs, self.redis(**options).execute_command("SENTINEL", command, name))
         return {(each["ip"].lower(), int(each["port"])): each for each in found}
 
@@ -114,10 +114,10 @@ class Sentinel:
 def close(sentinels):
     """Close the tunnels."""
     for sentinel in sentinels.values():
-        instances.close(sentinel._doors)
-        for watched in sentinel.watches.values():
-            instances.close({each.name: each for each in watched.members.values()})
+        instances.close(sentinel._tunnel_instances)
+        for deployment in sentinel.monitors.values():
+            instances.close({each.name: each for each in deployment.members.values()})
 
 
-def pairs(answer):
-    return answer if isinstance(answer, dict) else dict(zip(answer[::2], answer[1::2], strict=True))
+def pairs(reply):
+    return reply if isinstance(reply, dict) else dict(zip(reply[::2], reply[1::2], strict=True))

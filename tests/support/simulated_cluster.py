@@ -1,8 +1,8 @@
-"""A Redis Cluster of no servers, which takes the steps of a plan one command at a time, as real ones do.
+"""An in-memory model of a Redis Cluster that executes the steps of a plan one command at a time.
 
-What each command does, and what it refuses, is as seen at Redis 7.0: a replica gives up its data when it is reset, a
-primary follows whoever got its last slot, a failover takes the marks of open slots with it, and what two claim is the
-one's with the later epoch. Each change yields, so that a run can be cut off between any two of them.
+It reproduces the behaviour observed on Redis 7.0: resetting a replica discards its data, a primary that loses its last
+slot replicates from the new owner, a failover clears open slots, and the higher epoch wins a slot conflict. Each
+command yields, so that tests can interrupt a run between any two commands.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 
 
 class Error(Exception):
-    """What a real server would have refused."""
+    """A command that a real server would reject."""
 
 
 @dataclasses.dataclass
@@ -21,18 +21,18 @@ class Server:
     id: str
     endpoint: str
     up: bool = True
-    # the id of its primary, '' for a primary
+    # the ID of its primary, or '' for a primary
     of: str = ""
     epoch: int = 0
     slots: set[int] = dataclasses.field(default_factory=set)
-    # {slot: (importing or migrating, id of the other end)}
+    # {slot: (importing or migrating, ID of the other node)}
     marks: dict[int, tuple[str, str]] = dataclasses.field(default_factory=dict)
-    # of a primary; a replica has what its primary has
+    # {slot: {key: value}}; replicas use their primary's data
     data: dict[int, dict[str, str]] = dataclasses.field(default_factory=dict)
     knows: set[str] = dataclasses.field(default_factory=set)
-    # who was forgotten is not listened to for a minute
+    # forgotten nodes, whose gossip is ignored for one minute
     banned: set[str] = dataclasses.field(default_factory=set)
-    # whether the others hold it for failed
+    # whether the other nodes have marked it as failed
     failed: bool = False
 
 
@@ -52,19 +52,19 @@ class SimulatedCluster:
     def replicas(self, name):
         return [each for each in self.servers.values() if each.of == name]
 
-    # -- what servers do by themselves
+    # -- Automatic behaviour of the servers
 
     def gossip(self):
-        """Let those that know one another agree on who is a member, and who serves what."""
+        """Propagate membership and slot ownership between the nodes that know each other."""
         up = self.up()
         changed = True
         while changed:
             changed = False
             for each in up:
                 for other in up:
-                    news = other.knows - each.knows - each.banned - {each.id}
-                    if news and other.id in each.knows and each.id in other.knows:
-                        each.knows |= news
+                    new_members = other.knows - each.knows - each.banned - {each.id}
+                    if new_members and other.id in each.knows and each.id in other.knows:
+                        each.knows |= new_members
                         changed = True
         while any(
             self._settle(one, other) for one in up if one.slots for other in up if one is not other and other.slots
@@ -72,7 +72,7 @@ class SimulatedCluster:
             pass
 
     def _settle(self, one, other):
-        """Let the later claim to a slot win. Of two that are as late, the one with the smaller id claims anew."""
+        """Resolve a slot conflict in favour of the higher epoch. On a tie, the node with the smaller ID increments."""
         both = one.slots & other.slots
         if not both or one.of or other.of or other.id not in one.knows or one.id not in other.knows:
             return False
@@ -93,7 +93,7 @@ class SimulatedCluster:
         self._follow(loser, winner)
 
     def _follow(self, loser, winner):
-        """Let one that has lost its last slot, and its replicas, follow who got it."""
+        """Make a primary that has lost its last slot, and its replicas, replicate from the slot's new owner."""
         if loser.slots:
             return
         for each in self.replicas(loser.id):
@@ -103,42 +103,45 @@ class SimulatedCluster:
             loser.of, loser.data, loser.marks = winner.id, {}, {}
 
     def elapse(self):
-        """Let a minute go by: failed primaries get a successor, and who was forgotten is news again."""
+        """Simulate one minute: failed primaries are replaced, and the ban on forgotten nodes expires."""
         for each in self.servers.values():
             each.banned.clear()
             each.failed = not each.up
         serving = [each for each in self.servers.values() if each.slots and not each.of]
         if 2 * sum(each.up for each in serving) > len(serving):
             for each in [each for each in serving if not each.up]:
-                heirs = [replica for replica in self.replicas(each.id) if replica.up and each.id in replica.knows]
-                if heirs:
-                    self.promote(heirs[0], each)
+                candidates = [replica for replica in self.replicas(each.id) if replica.up and each.id in replica.knows]
+                if candidates:
+                    self.promote(candidates[0], each)
         self.gossip()
 
-    def promote(self, heir, former):
-        heir.of, heir.epoch, heir.marks = "", self._epoch() + 1, {}
-        heir.data, heir.slots = {slot: dict(keys) for slot, keys in former.data.items()}, set(former.slots)
-        for each in self.replicas(former.id):
-            if each.up and heir.id in each.knows:
-                each.of = heir.id
-        former.slots, former.data, former.marks = set(), {}, {}
-        former.of = heir.id
+    def promote(self, replica, old_primary):
+        replica.of, replica.epoch, replica.marks = "", self._epoch() + 1, {}
+        replica.data, replica.slots = (
+            {slot: dict(keys) for slot, keys in old_primary.data.items()},
+            set(old_primary.slots),
+        )
+        for each in self.replicas(old_primary.id):
+            if each.up and replica.id in each.knows:
+                each.of = replica.id
+        old_primary.slots, old_primary.data, old_primary.marks = set(), {}, {}
+        old_primary.of = replica.id
 
     def start(self, endpoint):
-        """Start the server at an endpoint; whether it did not run. Of one whose disk is new the old one stays away."""
+        """Start the newest server at an endpoint and return whether it was stopped. Replaced servers stay down."""
         *_older, server = [each for each in self.servers.values() if each.endpoint == endpoint]
         if server.up:
             return False
         server.up, server.failed = True, False
-        # what it did not hear of while it was down
+        # Drop the slots that other nodes took over while it was down.
         server.slots = server.slots.difference(*(each.slots for each in self.up() if each is not server))
         self.gossip()
         return True
 
-    # -- what they say
+    # -- Observation
 
     def observe(self, want):
-        """Return what the module sees."""
+        """Return the cluster state in the format that the redis_cluster module observes."""
         slots = {name: [] if each.of else redis_slots.ranges(each.slots) for name, each in self.servers.items()}
         up = {each.endpoint: each for each in self.up()}
         views = {
@@ -165,7 +168,7 @@ class SimulatedCluster:
     def _view(self, server, slots):
         knows = {name: self._line(self.servers[name], slots[name]) for name in sorted({server.id, *server.knows})}
         if not server.knows:
-            # a server learns its own address from others
+            # A server learns its own address from other nodes.
             knows[server.id]["endpoint"] = " 6379"
         return {
             "answers": True,
@@ -187,7 +190,7 @@ class SimulatedCluster:
         flags = ["slave" if other.of else "master"]
         if not other.up:
             flags.append("fail" if other.failed else "fail?")
-        # what an epoch is told for a replica is that of its primary
+        # A replica reports the epoch of its primary.
         epoch = self.servers[other.of].epoch if other.of in self.servers else other.epoch
         return {
             "endpoint": other.endpoint,
@@ -198,10 +201,10 @@ class SimulatedCluster:
             "slots": slots,
         }
 
-    # -- steps, each as the commands that the module sends
+    # -- Steps, as the commands that the module sends
 
     def take(self, steps):
-        """Take the steps. Yields the number of those that are whole after each command."""
+        """Execute the steps. After each command, yield the number of completed steps."""
         for number, step in enumerate(steps):
             if step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
                 replicas = {each["at"] for each in steps[number:] if each["do"] in ("fail over", "detach")}
@@ -239,17 +242,17 @@ class SimulatedCluster:
             for one, other in ((server, seed), (seed, server)):
                 one.banned.discard(other.id)
             yield
-        # it waits until all know all, which takes as long as somebody does not listen
+        # The module waits until all nodes know each other, which outlasts any ban.
         for server in self.up():
             server.banned.clear()
         self.gossip()
         yield
 
     def _fail_over(self, step):
-        heir, former = self.at(step["at"]), self.at(step["of"])
-        if heir.of != former.id:
-            raise Error(f"{heir.endpoint} is no replica of {former.endpoint}")
-        self.promote(heir, former)
+        replica, old_primary = self.at(step["at"]), self.at(step["of"])
+        if replica.of != old_primary.id:
+            raise Error(f"{replica.endpoint} is no replica of {old_primary.endpoint}")
+        self.promote(replica, old_primary)
         yield
 
     def _detach(self, step):
@@ -277,13 +280,13 @@ class SimulatedCluster:
         server.marks[slot] = (state, other.id)
 
     def _ends(self, step):
-        """Return both ends of a move. One that waits for a slot of a former primary holds the cluster for failed."""
-        ends = [self.at(step[each]) for each in ("at", "to")]
-        for server in ends:
+        """Return (source, target). A node that imports a slot from a former primary reports CLUSTERDOWN."""
+        servers = [self.at(step[each]) for each in ("at", "to")]
+        for server in servers:
             for slot, (state, name) in server.marks.items():
                 if state == "importing" and not (name in self.servers and slot in self.servers[name].slots):
                     raise Error(f"{server.endpoint}: CLUSTERDOWN Hash slot {slot} not served")
-        return ends
+        return servers
 
     def _move(self, step):
         source, target = self._ends(step)
@@ -312,7 +315,7 @@ class SimulatedCluster:
             self._mark(step["at"], slot, "importing", target)
             yield
             for key in list(source.data.get(slot, {})):
-                # the value of who serves the slot is what clients see
+                # Keep the slot owner's value, which is the one that clients see.
                 target.data.setdefault(slot, {}).setdefault(key, source.data[slot][key])
                 del source.data[slot][key]
                 yield

@@ -1,10 +1,10 @@
-"""A repository of pgBackRest that is none: it answers in the shape of `info --output=json` of 2.45."""
+"""A fake pgBackRest repository, with the `info --output=json` format of version 2.45."""
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 
-def backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **more):
-    """Return a backup that ended so many seconds since the epoch, at this place of the WAL."""
+def backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **overrides):
+    """Return a backup entry that ended at Unix time `at` and at the WAL position `lsn`."""
     segment = f"{timeline:08X}000000000000000{int(lsn.partition('/')[2], 16) >> 24:X}"
     return {
         "annotation": None,
@@ -16,19 +16,19 @@ def backup(label, at=NOON, timeline=1, lsn="0/2000100", size=23213879, **more):
         "lsn": {"start": "0/2000028", "stop": lsn},
         "timestamp": {"start": at - 3, "stop": at},
         "type": {"F": "full", "D": "diff"}[label[-1]],
-        **more,
+        **overrides,
     }
 
 
 def stanza(name, *backups, code=0, message="ok"):
-    """Return what there is of a node; a `code` above 2 says that it cannot be read, the `message` why."""
-    of_repository = {"cipher": "aes-256-cbc", "key": 1, "status": {"code": code, "message": message}}
+    """Return a node's stanza entry. A `code` above 2 means that it is unreadable, and `message` gives the reason."""
+    repository = {"cipher": "aes-256-cbc", "key": 1, "status": {"code": code, "message": message}}
     status = {"code": code, "message": "other" if code == 99 else message}
-    return {"name": name, "backup": list(backups), "archive": [], "db": [], "repo": [of_repository], "status": status}
+    return {"name": name, "backup": list(backups), "archive": [], "db": [], "repo": [repository], "status": status}
 
 
 class Repository:
-    """PgBackRest with a stanza: `found` are those that there are, `fails` is {command: exception}."""
+    """Replaces PgBackRest for the stanza `own`. `found` are the existing stanzas; `fails` is {command: exception}."""
 
     def __init__(self, own, *found, **fails):
         self.config, self.stanza, self.found, self.fails, self.calls = "/etc/x.conf", own, list(found), fails, []

@@ -1,4 +1,4 @@
-"""Wait until something is so."""
+"""Poll for a condition."""
 
 import contextlib
 import time
@@ -6,12 +6,15 @@ import time
 import redis
 
 
-def wait_for(what, seconds=20):
-    """Return what a function finds as soon as that is true; a server that does not answer is asked again."""
-    until = time.monotonic() + seconds
-    while time.monotonic() < until:
+def wait_for(condition, seconds=20):
+    """Call `condition` until it returns a true value, and return that value. Redis errors are retried.
+
+    Raise AssertionError after `seconds`.
+    """
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
         with contextlib.suppress(redis.RedisError):
-            if found := what():
-                return found
+            if result := condition():
+                return result
         time.sleep(0.1)
-    raise AssertionError(f"not within {seconds} s")
+    raise AssertionError(f"condition not met within {seconds} s")

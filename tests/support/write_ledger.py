@@ -1,4 +1,4 @@
-"""The account of a load: what was acknowledged and is missing, and for how long nothing was."""
+"""The results of a workload: acknowledged writes, lost writes, errors and gaps in availability."""
 
 import collections
 import dataclasses
@@ -10,7 +10,7 @@ import redis
 
 @dataclasses.dataclass(frozen=True)
 class Write:
-    """An acknowledged write; `sent` and `at` are on the machine's monotonic clock, which processes share."""
+    """An acknowledged write. `sent` and `at` (acknowledged) are monotonic times, comparable across processes."""
 
     writer: int
     n: int
@@ -26,18 +26,18 @@ def key_of(run, writer, n):
 
 
 def gaps(times, began, ended):
-    """Return each time in which none of `times` lies, and when it began."""
+    """Return (duration, start time) of the intervals into which `times` divide the period from began to ended."""
     marks = [began, *sorted(times), max(ended, began, *times)]
-    return [(later - one, one) for one, later in itertools.pairwise(marks)]
+    return [(later - earlier, earlier) for earlier, later in itertools.pairwise(marks)]
 
 
 def longest_gap(times, began, ended):
-    """Return the longest time in which none of `times` lies, and when it began."""
+    """Return the longest of gaps() as (duration, start time)."""
     return max(gaps(times, began, ended), key=lambda gap: gap[0])
 
 
 def kind_of(error):
-    """Return an error's kind: the server's own word where it sent one, else what the client library calls it."""
+    """Return the server's error prefix, such as READONLY, or else the name of the exception class."""
     if isinstance(error, redis.ConnectionError) and "previous master is now a slave" in str(error):
         return "READONLY"  # redis-py hides it
     first = getattr(error, "status_code", None) or str(error).split(" ")[0]
@@ -45,7 +45,7 @@ def kind_of(error):
 
 
 class Errors:
-    """Failed attempts by kind: how many, the first and the last; times are seconds since the load began."""
+    """Failed attempts as {kind: {count, first, last}} in `kinds`. Times are seconds since the workload started."""
 
     def __init__(self, began):
         self.began = began
@@ -58,24 +58,24 @@ class Errors:
         since = round(at - self.began, 3)
         with self._lock:
             self.last = max(self.last, at)
-            found = self.kinds.setdefault(kind, {"count": 0, "first": since, "last": since})
-            found["count"] += 1
-            found["last"] = since
+            entry = self.kinds.setdefault(kind, {"count": 0, "first": since, "last": since})
+            entry["count"] += 1
+            entry["last"] = since
 
 
-def missing(client, run, writes, at_once=500):
-    """Return the writes that a server does not have, by asking it for every one."""
+def missing(client, run, writes, batch_size=500):
+    """Read back every write and return the ones that are missing from the server."""
     lost = []
-    for begin in range(0, len(writes), at_once):
-        some = writes[begin : begin + at_once]
-        answers = client.mget([write.key(run) for write in some])
-        lost += [write for write, answer in zip(some, answers, strict=True) if answer != str(write.n)]
+    for begin in range(0, len(writes), batch_size):
+        batch = writes[begin : begin + batch_size]
+        values = client.mget([write.key(run) for write in batch])
+        lost += [write for write, value in zip(batch, values, strict=True) if value != str(write.n)]
     return lost
 
 
 @dataclasses.dataclass
 class Result:
-    """The account. `missing` is None until it was verified; gaps are seconds, `gap_began` is since the load began."""
+    """A workload's result. `missing` is None before verification. Gaps and `gap_began` (an offset) are in seconds."""
 
     run: str
     began: float
@@ -95,8 +95,8 @@ class Result:
     def summary(self):
         lost = "not verified" if self.missing is None else f"{len(self.missing)} missing"
         errors = ", ".join(
-            f"{kind} {found['count']} ({found['first']:.1f} to {found['last']:.1f} s)"
-            for kind, found in self.errors.items()
+            f"{kind} {entry['count']} ({entry['first']:.1f} to {entry['last']:.1f} s)"
+            for kind, entry in self.errors.items()
         )
         return (
             f"{self.acknowledged} writes acknowledged in {self.seconds:.1f} s, {lost}; longest without a write "
@@ -107,15 +107,15 @@ class Result:
 
 
 def gather(run, began, ended, writes, reads, reads_wrong, lost, errors):
-    """Return the result; `writes` is a list for each writer, `reads` the times of answers."""
-    everyone = sorted((write for each in writes for write in each), key=lambda write: write.at)
-    gap, gap_began = longest_gap([write.at for write in everyone], began, ended)
-    a_second = collections.Counter(int(write.at - began) for write in everyone)
+    """Return a Result. `writes` has one list per writer, and `reads` lists the times of successful reads."""
+    all_writes = sorted((write for each in writes for write in each), key=lambda write: write.at)
+    gap, gap_began = longest_gap([write.at for write in all_writes], began, ended)
+    writes_per_second = collections.Counter(int(write.at - began) for write in all_writes)
     return Result(
         run=run,
         began=began,
         seconds=ended - began,
-        acknowledged=len(everyone),
+        acknowledged=len(all_writes),
         missing=lost,
         longest_write_gap=gap,
         gap_began=gap_began - began,
@@ -123,7 +123,7 @@ def gather(run, began, ended, writes, reads, reads_wrong, lost, errors):
         longest_read_gap=longest_gap(reads, began, ended)[0],
         reads=len(reads),
         reads_wrong=reads_wrong,
-        errors={kind: dict(found) for kind, found in list(errors.kinds.items())},
-        per_second=[a_second[second] for second in range(int(ended - began) + 1)],
-        writes=everyone,
+        errors={kind: dict(entry) for kind, entry in list(errors.kinds.items())},
+        per_second=[writes_per_second[second] for second in range(int(ended - began) + 1)],
+        writes=all_writes,
     )

@@ -1,10 +1,10 @@
-"""A client that writes and reads back all the while, as an application would."""
+"""A client that continuously writes keys and reads them back."""
 
 from background import Background
 
 
 class Writer(Background):
-    """Writes numbered keys to one instance in a thread until the block ends; `errors` says what went wrong."""
+    """Writes numbered keys to one instance during a `with` block, and records failures in `errors`."""
 
     def __init__(self, instance):
         super().__init__()
@@ -19,9 +19,9 @@ class Writer(Background):
             try:
                 self.client.set(key, self.written)
                 if self.client.get(key) != str(self.written):
-                    self.errors.append(f"{key} is gone")
+                    self.errors.append(f"{key} is missing")
                 self.written += 1
                 self._stop.wait(0.005)
-            except Exception as error:  # whatever it is, an application would see it
+            except Exception as error:  # Any error would be visible to an application.
                 self.errors.append(repr(error))
                 self._stop.wait(0.05)

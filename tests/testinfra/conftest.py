@@ -1,4 +1,4 @@
-"""Which instances and nodes to look at: those of the inventory given with --ansible-inventory."""
+"""Parametrize the tests with the Redis instances and Citus nodes of --ansible-inventory."""
 
 import instances
 import nodes
@@ -19,11 +19,11 @@ def pytest_generate_tests(metafunc):
         found = _found(metafunc.config)
         metafunc.parametrize("instance", found.values(), ids=list(found), scope="session")
 
-    for name, of_modes in (("members", ("replication", "sentinel")), ("cluster_nodes", ("cluster",))):
+    for name, modes in (("members", ("replication", "sentinel")), ("cluster_nodes", ("cluster",))):
         if name in metafunc.fixturenames:
             found = {}
             for instance in _found(metafunc.config).values():
-                if instance.vars["redis_mode"] in of_modes:
+                if instance.vars["redis_mode"] in modes:
                     found.setdefault(instance.vars["redis_deployment"], []).append(instance)
             metafunc.parametrize(name, found.values(), ids=list(found), scope="session")
 
@@ -31,7 +31,7 @@ def pytest_generate_tests(metafunc):
 def _inventory(config):
     inventory = config.getoption("ansible_inventory")
     if not inventory:
-        raise pytest.UsageError("which inventory? --ansible-inventory=inventories/<environment>")
+        raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     return inventory
 
 
@@ -49,7 +49,7 @@ def _cluster(config):
 
 @pytest.fixture(scope="session")
 def cluster(pytestconfig):
-    """The nodes of Citus, by name."""
+    """The Citus nodes by name."""
     return _cluster(pytestconfig)
 
 
@@ -61,7 +61,7 @@ def coordinator(cluster):
 
 
 @pytest.fixture(scope="session")
-def everyone(pytestconfig):
+def all_instances(pytestconfig):
     """All instances, by name."""
     return _found(pytestconfig)
 
@@ -72,7 +72,7 @@ def pytest_unconfigure(config):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item, call):
-    """A failure comes with the last words of the unit it is about."""
+    """Add the end of the instance's journal and log file to the report of a failed test."""
     report = yield
     instance = getattr(item, "funcargs", {}).get("instance")
     if report.failed and instance is not None:

@@ -1,4 +1,4 @@
-"""Does the example application run where the inventory says so, and are its secrets its own?"""
+"""The example application is healthy on the hosts that enable it, and its secrets are private."""
 
 import json
 import urllib.request
@@ -9,20 +9,20 @@ from inventory import host_vars_of, ssh
 
 @pytest.fixture(scope="module")
 def hosts(pytestconfig):
-    """Return the variables of the hosts that run it, by name."""
-    everyone = host_vars_of(pytestconfig.getoption("ansible_inventory"), "app", "app_example", ["app_"])
-    found = {name: host_vars for name, host_vars in everyone.items() if host_vars["app_example"]}
-    return found or pytest.skip("no host runs the example")
+    """Return {name: variables} for the hosts that run the example application."""
+    app_hosts = host_vars_of(pytestconfig.getoption("ansible_inventory"), "app", "app_example", ["app_"])
+    enabled = {name: host_vars for name, host_vars in app_hosts.items() if host_vars["app_example"]}
+    return enabled or pytest.skip("no host runs the example")
 
 
-def test_it_answers_with_its_cache_and_its_database(hosts):
+def test_health_endpoint_reports_cache_and_database_ok(hosts):
     for name, host_vars in hosts.items():
         url = f"http://{host_vars['ansible_host']}:{host_vars['app_example_port']}/health"
-        with urllib.request.urlopen(url, timeout=20) as answer:
-            assert json.load(answer) == {"status": "ok", "database": "ok", "cache": "ok"}, name
+        with urllib.request.urlopen(url, timeout=20) as response:
+            assert json.load(response) == {"status": "ok", "database": "ok", "cache": "ok"}, name
 
 
-def test_its_secrets_are_its_own(hosts):
+def test_env_file_is_private_and_units_are_active(hosts):
     for name, host_vars in hosts.items():
         path, owner = host_vars.get("app_env_path", "/srv/app/.env"), host_vars["app_env_owner"]
         host = ssh(host_vars, host_vars["ansible_host"])

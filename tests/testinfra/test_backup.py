@@ -1,4 +1,4 @@
-"""Are the backups of an instance what the inventory says: when, where to, and does the repository take its programs?"""
+"""The backup timers of each Redis instance match the inventory, and its repository is accessible."""
 
 import json
 
@@ -24,13 +24,13 @@ def name_of(instance):
     return f"redis-{named}" if named else "redis"
 
 
-def test_timers_take_and_verify_when_they_should(backed_up):
+def test_backup_and_verification_timers_match_the_schedule(backed_up):
     declared = backed_up.vars["redis_backup"]
     for verb, calendar in (("take", declared.get("schedule", "hourly")), ("verify", declared.get("verify", "weekly"))):
         timers.assert_runs(backed_up.host, f"{unit_of(backed_up)}@{verb}.timer", calendar)
 
 
-def test_the_repository_is_there_and_takes_the_programs(backed_up):
+def test_repository_is_initialized_and_accessible(backed_up):
     host, unit = backed_up.host, unit_of(backed_up)
     assert host.run(f"systemctl is-active {unit}-repository.service").stdout.strip() == "active"
     done = host.run(f"systemctl start {unit}@list.service")
@@ -38,10 +38,10 @@ def test_the_repository_is_there_and_takes_the_programs(backed_up):
     assert json.loads(host.check_output(f"cat {STATE}/{name_of(backed_up)}/list.json"))["ok"]
 
 
-def test_nothing_is_left_where_none_is_declared(instance):
+def test_no_backup_files_remain_when_backups_are_disabled(instance):
     if instance.vars.get("redis_backup"):
         pytest.skip("a backup is declared")
-    left = instance.host.run(
+    leftovers = instance.host.run(
         f"ls -d /etc/systemd/system/{unit_of(instance)}@* /etc/cistern/redis-backup-{name_of(instance)}.*"
     )
-    assert left.stdout == ""
+    assert leftovers.stdout == ""

@@ -1,15 +1,15 @@
-"""Is what the inventory says of Citus true on its nodes? Asked of each server, and from here as an application asks."""
+"""The Citus nodes match the inventory, checked on each node and through the application's connection."""
 
 import base64
 
 import psycopg
 import pytest
 
-# Settings that the role computes, and what the server has to say of them.
+# Settings that the role computes, with their expected values.
 COMPUTED = {"ssl": "on", "password_encryption": "scram-sha-256", "wal_level": "logical", "data_checksums": "on"}
 
 
-# What docs/security.md says of the settings that the CIS benchmark names and the role leaves as they are.
+# CIS benchmark settings that the role leaves at their defaults, as documented in docs/security.md.
 BENCHMARK = {
     **dict.fromkeys(["debug_print_parse", "debug_print_rewritten", "debug_print_plan", "log_hostname"], "off"),
     **dict.fromkeys(["debug_pretty_print", "syslog_sequence_numbers", "syslog_split_messages", "fsync"], "on"),
@@ -27,7 +27,7 @@ BENCHMARK = {
 
 
 def normal(value):
-    """Return a value of the inventory as PostgreSQL spells it."""
+    """Return an inventory value in the format of current_setting()."""
     if isinstance(value, bool):
         return "on" if value else "off"
     return ", ".join(map(str, value)) if isinstance(value, list) else str(value)
@@ -42,12 +42,12 @@ def test_server_runs_and_starts_at_boot(node):
     assert addresses == set(node.vars["citus_bind"])
 
 
-def test_the_package_made_no_cluster_of_its_own(node):
+def test_package_created_no_default_cluster(node):
     clusters = [line.split()[1] for line in node.run("pg_lsclusters --no-header").splitlines()]
     assert clusters == [node.vars["citus_cluster"]]
 
 
-def test_settings_are_those_of_the_inventory(node):
+def test_settings_match_the_inventory(node):
     wanted = dict(COMPUTED)
     for layer in ("citus_config", "citus_group_config", "citus_host_config"):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
@@ -58,7 +58,7 @@ def test_settings_are_those_of_the_inventory(node):
     assert "sslmode=verify-full" in node.value("SELECT current_setting('citus.node_conninfo') AS v")
 
 
-def test_settings_are_those_that_the_benchmark_was_answered_with(node):
+def test_settings_match_the_documented_cis_benchmark_values(node):
     layers = [node.vars[layer] for layer in ("citus_config", "citus_group_config", "citus_host_config")]
     wanted = {name: value for name, value in BENCHMARK.items() if not any(name in layer for layer in layers)}
     found = {row["name"]: row["setting"] for row in node.rows("SELECT name, setting FROM pg_settings")}
@@ -66,7 +66,7 @@ def test_settings_are_those_that_the_benchmark_was_answered_with(node):
     assert node.rows("SELECT rolname FROM pg_roles WHERE rolsuper OR rolbypassrls") == [{"rolname": "postgres"}]
 
 
-def test_files_of_the_server_are_its_own(node):
+def test_server_files_have_expected_owners_and_modes(node):
     version, cluster = node.vars["postgresql_version"], node.vars["citus_cluster"]
     modes = {
         f"/usr/share/postgresql/{version}/extension": "root 755",
@@ -78,23 +78,23 @@ def test_files_of_the_server_are_its_own(node):
     assert node.run(f"stat --format '%U %a' {' '.join(modes)}").splitlines() == list(modes.values())
 
 
-def test_nothing_waits_for_a_restart_and_no_file_has_an_error(node):
+def test_no_pending_restart_or_configuration_errors(node):
     assert node.rows("SELECT name FROM pg_settings WHERE pending_restart") == []
     assert node.rows("SELECT name, error FROM pg_file_settings WHERE error IS NOT NULL") == []
     assert node.rows("SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL") == []
 
 
-def test_a_node_has_room_for_the_pools_of_all(node, cluster):
-    has = {
+def test_max_connections_covers_the_pools_of_all_nodes(node, cluster):
+    settings = {
         name: int(node.value(f"SELECT current_setting('{name}') AS v"))
         for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")
     }
     clients = node.vars["citus_client_connections"]
-    assert has["max_connections"] >= len(cluster) * has["citus.max_shared_pool_size"] + clients
-    assert has["max_prepared_transactions"] >= has["max_connections"]
+    assert settings["max_connections"] >= len(cluster) * settings["citus.max_shared_pool_size"] + clients
+    assert settings["max_prepared_transactions"] >= settings["max_connections"]
 
 
-def test_packages_are_of_this_version_and_stay_so(node):
+def test_packages_have_the_declared_version_and_holds(node):
     series = ".".join(node.vars["citus_version"].split(".")[:2])
     package = node.vars["citus_package"].format(postgresql=node.vars["postgresql_version"], citus=series)
     installed = node.host.package(package)
@@ -102,10 +102,10 @@ def test_packages_are_of_this_version_and_stay_so(node):
     held = node.run("apt-mark showhold").split()
     wanted = {f"postgresql-{node.vars['postgresql_version']}", package} if node.vars["citus_package_hold"] else set()
     assert {name for name in held if name.startswith("postgresql-")} == wanted
-    # as needrestart reads its files
-    reads = "our %nrconf; do $ARGV[0]; print grep { $ARGV[1] =~ /$_/ } keys %{$nrconf{override_rc}}"
+    # Evaluate the file as needrestart does.
+    perl_script = "our %nrconf; do $ARGV[0]; print grep { $ARGV[1] =~ /$_/ } keys %{$nrconf{override_rc}}"
     file = f"/etc/needrestart/conf.d/cistern-citus-{node.vars['citus_cluster']}.conf"
-    assert bool(node.run(f"perl -e '{reads}' {file} {node.unit}")) == node.vars["citus_package_hold"]
+    assert bool(node.run(f"perl -e '{perl_script}' {file} {node.unit}")) == node.vars["citus_package_hold"]
     library = node.value("SELECT citus_version() AS v")
     assert library.startswith(f"Citus {node.vars['citus_version']}")
     assert (
@@ -116,24 +116,24 @@ def test_packages_are_of_this_version_and_stay_so(node):
     )
 
 
-def test_every_node_knows_every_other(node, cluster):
-    known = {
+def test_node_metadata_lists_all_inventory_nodes(node, cluster):
+    registered = {
         (row["nodename"], row["nodeport"]): row
         for row in node.rows("SELECT nodename, nodeport, groupid, isactive, metadatasynced FROM pg_dist_node")
     }
     wanted = {(each.vars["citus_address"], each.vars["citus_port"]): each for each in cluster.values()}
-    assert set(known) == set(wanted)
-    for place, each in wanted.items():
-        assert (known[place]["groupid"] == 0) == each.coordinates
-        assert known[place]["isactive"] and known[place]["metadatasynced"]
+    assert set(registered) == set(wanted)
+    for endpoint, each in wanted.items():
+        assert (registered[endpoint]["groupid"] == 0) == each.coordinates
+        assert registered[endpoint]["isactive"] and registered[endpoint]["metadatasynced"]
 
 
-def test_every_node_reaches_every_other(coordinator, cluster):
+def test_all_nodes_can_connect_to_each_other(coordinator, cluster):
     health = coordinator.rows("SELECT * FROM citus_check_cluster_node_health()")
     assert len(health) == len(cluster) ** 2 and all(row["result"] is True for row in health), health
 
 
-def test_nodes_know_each_other_by_certificates(coordinator, cluster):
+def test_nodes_authenticate_with_client_certificates(coordinator, cluster):
     seen = coordinator.rows(
         "SELECT result FROM run_command_on_all_nodes($q$SELECT ssl::text || ' ' || coalesce(client_dn, '') "
         "FROM pg_stat_ssl WHERE pid = pg_backend_pid()$q$)"
@@ -141,7 +141,7 @@ def test_nodes_know_each_other_by_certificates(coordinator, cluster):
     assert [row["result"] for row in seen] == ["true /CN=citus-node"] * len(cluster)
 
 
-def test_the_application_connects_over_tls_alone(node):
+def test_application_login_requires_tls_and_its_own_credentials(node):
     with node.connect() as connection:
         assert connection.execute("SELECT current_user").fetchone() == (node.vars["citus_role"],)
         assert connection.execute("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()").fetchone() == (True,)
@@ -150,22 +150,22 @@ def test_the_application_connects_over_tls_alone(node):
             node.connect(**wrong)
 
 
-def test_the_certificate_names_the_node_and_is_nobody_elses(node):
-    """libpq has verified name and CA in every connection of the tests above; here is what it cannot see."""
+def test_node_key_is_private_and_certificate_is_not_expiring(node):
+    """libpq has already verified the host name and the CA in the connections of the previous tests."""
     key = node.host.file("/etc/ssl/cistern-citus/node.key")
     assert (key.user, key.group, key.mode) == ("postgres", "postgres", 0o600)
     for path in ("node.crt", "ca.crt"):
         assert node.host.file(f"/etc/ssl/cistern-citus/{path}").mode == 0o644
-    ends = node.host.run("openssl x509 -noout -checkend 2592000 -in /etc/ssl/cistern-citus/node.crt")
-    assert ends.rc == 0, "the certificate ends within 30 days"
+    expiry_check = node.host.run("openssl x509 -noout -checkend 2592000 -in /etc/ssl/cistern-citus/node.crt")
+    assert expiry_check.rc == 0, "the certificate expires within 30 days"
 
 
-def test_the_password_is_kept_where_it_belongs(node):
+def test_password_is_stored_only_as_a_scram_hash(node):
     password = node.vars["citus_password"]
     assert node.value(
         f"SELECT rolpassword LIKE 'SCRAM-SHA-256$%' AS v FROM pg_authid WHERE rolname = '{node.vars['citus_role']}'"
     )
-    # -F: as it is; a file that only its owner reads does not exist either. It travels encoded: sudo logs commands.
+    # Not even a private file may contain the password. It is sent in base64 because sudo logs its command line.
     encoded = base64.b64encode(password.encode()).decode()
     for place in ("/etc/postgresql", "/var/log/postgresql", "/etc/systemd/system", "/tmp", "/root", "/etc/profile.d"):
         command = f"echo {encoded} | base64 -d | grep -rFl --file=- {place}"
@@ -175,10 +175,10 @@ def test_the_password_is_kept_where_it_belongs(node):
 
 def test_tables_are_distributed_as_declared(coordinator):
     exists = {row["name"] for row in coordinator.rows("SELECT oid::regclass::text AS name FROM pg_class")}
-    known = {
+    actual = {
         row["name"]: row
         for row in coordinator.rows(
-            # of the colocation group: a tenant that was isolated gives its table more shards than were declared
+            # Use the colocation group's shard count: isolating a tenant adds shards to the table.
             "SELECT table_name::text AS name, citus_table_type AS type, distribution_column AS col, colocation_id AS "
             "together, shardcount AS shards FROM citus_tables "
             "LEFT JOIN pg_dist_colocation ON colocationid = colocation_id"
@@ -189,13 +189,13 @@ def test_tables_are_distributed_as_declared(coordinator):
     for name, spec in tables.items():
         kind = spec.get("type", "distributed")
         if kind == "local":
-            assert name not in known
+            assert name not in actual
             continue
-        assert known[name]["type"] == kind, name
+        assert actual[name]["type"] == kind, name
         if kind == "distributed":
-            assert known[name]["col"] == spec["column"]
-            assert known[name]["shards"] == spec.get("shard_count", known[name]["shards"])
-            groups.setdefault(spec.get("colocate_with", name), set()).add(known[name]["together"])
-    for group, together in groups.items():
-        together |= {known[group]["together"]} if group in known else set()
-        assert len(together) == 1, group
+            assert actual[name]["col"] == spec["column"]
+            assert actual[name]["shards"] == spec.get("shard_count", actual[name]["shards"])
+            groups.setdefault(spec.get("colocate_with", name), set()).add(actual[name]["together"])
+    for group, colocation_ids in groups.items():
+        colocation_ids |= {actual[group]["together"]} if group in actual else set()
+        assert len(colocation_ids) == 1, group

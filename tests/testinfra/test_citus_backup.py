@@ -1,4 +1,4 @@
-"""Are the backups of a node what the inventory says: when, where to, and does its WAL get there?"""
+"""The backup timers of each Citus node match the inventory, and WAL archiving works."""
 
 import pytest
 import timers
@@ -18,23 +18,23 @@ def unit_of(node):
     return f"cistern-citus-backup-{node.vars['citus_cluster']}"
 
 
-def test_timers_run_when_they_should(backed_up):
+def test_backup_timers_match_the_schedule(backed_up):
     declared = {**DEFAULTS, **backed_up.vars["citus_backup"]}
     for key, verb in TIMERS.items():
         calendar = declared[key] if verb != "point" or backed_up.coordinates else ""
         timers.assert_runs(backed_up.host, f"{unit_of(backed_up)}@{verb}.timer", calendar)
 
 
-def test_wal_arrives_in_the_repository(backed_up):
-    """The program asks the server for a new segment, and looks for it in the repository."""
+def test_wal_is_archived_to_the_repository(backed_up):
+    """The check job switches to a new WAL segment and waits for it to appear in the repository."""
     unit = f"{unit_of(backed_up)}@check.service"
     done = backed_up.host.run(f"systemctl start {unit}")
     assert done.rc == 0, backed_up.host.run(f"journalctl --no-pager --output cat --lines 5 --unit {unit}").stdout
     assert backed_up.value("SELECT current_setting('archive_mode') AS v") == "on"
 
 
-def test_nothing_is_left_where_none_is_declared(node):
+def test_no_backup_files_remain_when_backups_are_disabled(node):
     if node.vars["citus_backup"]:
         pytest.skip("a backup is declared")
-    left = node.host.run(f"ls -d /etc/systemd/system/{unit_of(node)}@* /etc/pgbackrest/cistern-*")
-    assert left.stdout == "" and node.value("SELECT current_setting('archive_mode') AS v") == "off"
+    leftovers = node.host.run(f"ls -d /etc/systemd/system/{unit_of(node)}@* /etc/pgbackrest/cistern-*")
+    assert leftovers.stdout == "" and node.value("SELECT current_setting('archive_mode') AS v") == "off"

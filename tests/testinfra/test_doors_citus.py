@@ -1,7 +1,7 @@
-"""Who must not come in to a node over the network, beside who must: from its address, another machine, and here.
+"""Network access to Citus nodes: pg_hba.conf allows the intended clients and rejects all others.
 
-Changes nothing, so it may be asked of production. What a test shows is made here, and a tunnel takes it to where it is
-said to come from: no password and no key leaves this machine.
+These tests change nothing, so they are safe to run against production. They connect through SSH tunnels to get the
+required source address, so no password or key is copied to another machine.
 """
 
 import ipaddress
@@ -15,31 +15,31 @@ import psycopg
 import pytest
 
 NO_ENTRY = r"no pg_hba\.conf entry"
-# what libpq tells of a server that hangs up on a certificate depends on who is faster
+# When the server rejects a certificate, libpq's error message depends on timing.
 HANGS_UP = r"server closed the connection unexpectedly|Broken pipe|reset by peer"
-# {what is shown: (the CA of it, its name, its hours)}
+# {description: (issuing CA, common name, validity in hours from now)}
 SHOWN = {
-    "that of a node": ("own", certificates.NODE, (-1, 1)),
-    "that of another CA": ("unknown", certificates.NODE, (-1, 1)),
-    "an expired one": ("own", certificates.NODE, (-2, -1)),
-    "one of another name": ("own", "someone", (-1, 1)),
+    "node certificate": ("own", certificates.NODE, (-1, 1)),
+    "untrusted certificate": ("unknown", certificates.NODE, (-1, 1)),
+    "expired certificate": ("own", certificates.NODE, (-2, -1)),
+    "wrong common name": ("own", "someone", (-1, 1)),
 }
-# From the address of a node: {what: (what is shown, as whom, more, why it is refused or None)}
+# Logins from a node's address: {description: (certificate, role, connection options, expected error or None)}
 FROM_A_NODE = {
-    "superuser": ("that of a node", "postgres", {}, None),
-    "application": ("that of a node", "application", {}, None),
+    "superuser": ("node certificate", "postgres", {}, None),
+    "application": ("node certificate", "application", {}, None),
     "superuser without a certificate": (None, "postgres", {}, "requires a valid client certificate"),
     "application without a certificate": (None, "application", {}, "requires a valid client certificate"),
-    "another CA": ("that of another CA", "postgres", {}, f"unknown ca|alert decrypt error|{HANGS_UP}"),
-    "expired": ("an expired one", "postgres", {}, f"certificate expired|{HANGS_UP}"),
-    "another name": ("one of another name", "postgres", {}, "certificate authentication failed"),
-    "application by another name": ("one of another name", "application", {}, "certificate authentication failed"),
+    "another CA": ("untrusted certificate", "postgres", {}, f"unknown ca|alert decrypt error|{HANGS_UP}"),
+    "expired": ("expired certificate", "postgres", {}, f"certificate expired|{HANGS_UP}"),
+    "another name": ("wrong common name", "postgres", {}, "certificate authentication failed"),
+    "application by another name": ("wrong common name", "application", {}, "certificate authentication failed"),
     "without TLS": (None, "postgres", {"sslmode": "disable"}, NO_ENTRY),
-    "a role without a line": ("that of a node", "cistern-exporter", {}, NO_ENTRY),
-    "another database": ("that of a node", "postgres", {"dbname": "postgres"}, NO_ENTRY),
-    "replication": ("that of a node", "postgres", {"replication": "true"}, NO_ENTRY),
+    "role without a pg_hba rule": ("node certificate", "cistern-exporter", {}, NO_ENTRY),
+    "another database": ("node certificate", "postgres", {"dbname": "postgres"}, NO_ENTRY),
+    "replication": ("node certificate", "postgres", {"replication": "true"}, NO_ENTRY),
 }
-# From a machine that is no node; the application may come from those of citus_clients, and must have its password.
+# Logins from other machines. Only the application may connect, from citus_clients and with its password.
 FROM_ELSEWHERE = {
     "application": (None, "application", {}, None),
     "application with a wrong password": (
@@ -53,9 +53,9 @@ FROM_ELSEWHERE = {
     "replication": (None, "application", {"replication": "true"}, NO_ENTRY),
     "superuser": (None, "postgres", {}, NO_ENTRY),
     "superuser in another database": (None, "postgres", {"dbname": "postgres"}, NO_ENTRY),
-    "superuser with the certificate of a node": ("that of a node", "postgres", {}, NO_ENTRY),
+    "superuser with the certificate of a node": ("node certificate", "postgres", {}, NO_ENTRY),
 }
-# What the application must not do, though the database is its own.
+# Statements that the application must not be able to run, although it owns the database.
 BEYOND = (
     "COPY (SELECT 1) TO PROGRAM 'true'",
     "COPY (SELECT 1) TO '/tmp/cistern-door'",
@@ -73,33 +73,35 @@ BEYOND = (
 
 @pytest.fixture(scope="session")
 def machines(pytestconfig):
-    if not hasattr(pytestconfig, "_doors"):
-        pytestconfig._doors = doors.read(pytestconfig.getoption("ansible_inventory"))
-    return pytestconfig._doors
+    if not hasattr(pytestconfig, "_access_machines"):
+        pytestconfig._access_machines = doors.read(pytestconfig.getoption("ansible_inventory"))
+    return pytestconfig._access_machines
 
 
 @pytest.fixture(scope="session")
-def wallet(cluster):
-    """Return a function: what libpq takes to show one of SHOWN to a node, None where the key of its CA is elsewhere."""
+def client_certificate(cluster):
+    """A function that returns the libpq options for one of CLIENT_CERTIFICATES, or None without the CA's key."""
     with tempfile.TemporaryDirectory(prefix="cistern-doors-") as folder:
-        made = {}
+        issued = {}
 
-        def shown(node, what):
-            where = node.vars["citus_ca_dir"]
-            if (where, what) not in made:
-                kind, name, (since, until) = SHOWN[what]
-                own = certificates.Authority.of_folder(where, node.vars["citus_ca_passphrase"])
-                authority = own if kind == "own" else certificates.Authority.unknown()
+        def issue(node, description):
+            ca_dir = node.vars["citus_ca_dir"]
+            if (ca_dir, description) not in issued:
+                kind, name, (since, until) = SHOWN[description]
+                cluster_ca = certificates.Authority.of_folder(ca_dir, node.vars["citus_ca_passphrase"])
+                authority = cluster_ca if kind == "own" else certificates.Authority.unknown()
                 hours = {"since": since * certificates.HOUR, "until": until * certificates.HOUR}
-                made[where, what] = authority and authority.certificate_for(f"{folder}/{len(made)}", name, **hours)
-            return made[where, what]
+                issued[ca_dir, description] = authority and authority.certificate_for(
+                    f"{folder}/{len(issued)}", name, **hours
+                )
+            return issued[ca_dir, description]
 
-        yield shown
+        yield issue
 
 
 @pytest.fixture(scope="session")
 def tunnels():
-    """Return a function: where a connection to a node starts that comes from a machine."""
+    """A function that returns a local port whose connections reach a node from the given machine."""
     opened = {}
 
     def tunnel(machine, node):
@@ -112,72 +114,74 @@ def tunnels():
         each.close()
 
 
-def knock(node, port, shown, user, more):
-    """Try to come in; return what the server says, or why it does not."""
-    where = {**node.place(), "hostaddr": "127.0.0.1", "port": port, "sslcert": "/nonexistent", **(shown or {})}
-    where["user"] = node.vars["citus_role"] if user == "application" else user
+def knock(node, port, certificate, user, overrides):
+    """Try to log in. Return the session's user, "replicates" for a replication connection, or "refused: <error>"."""
+    options = {**node.place(), "hostaddr": "127.0.0.1", "port": port, "sslcert": "/nonexistent", **(certificate or {})}
+    options["user"] = node.vars["citus_role"] if user == "application" else user
     try:
-        with psycopg.connect(**{**where, **more}) as connection:
+        with psycopg.connect(**{**options, **overrides}) as connection:
             return (
-                "replicates" if "replication" in more else str(connection.execute("SELECT current_user").fetchone()[0])
+                "replicates"
+                if "replication" in overrides
+                else str(connection.execute("SELECT current_user").fetchone()[0])
             )
     except psycopg.OperationalError as error:
         return f"refused: {error}"
 
 
-def judged(node, what, attempt, answer):
-    _shown, user, _more, refused = attempt
-    if refused is None:
-        assert answer == (node.vars["citus_role"] if user == "application" else user), what
+def judged(node, description, attempt, outcome):
+    _certificate, user, _options, expected_error = attempt
+    if expected_error is None:
+        assert outcome == (node.vars["citus_role"] if user == "application" else user), description
     else:
-        assert answer.startswith("refused: ") and re.search(refused, answer), (what, answer)
+        assert outcome.startswith("refused: ") and re.search(expected_error, outcome), (description, outcome)
 
 
 def other_rules(node, attempt):
-    """Whether a rule of the inventory might let in whom the role does not."""
-    _shown, user, more, _refused = attempt
+    """Return the citus_hba rules that could allow a login that the role's own rules reject."""
+    _certificate, user, _options, _expected_error = attempt
     names = {node.vars["citus_role"] if user == "application" else user, "all"}
     rules = [rule for rule in node.vars["citus_hba"] if rule.get("type", "hostssl") != "local"]
     return [rule for rule in rules if {*rule["user"].split(",")} & names]
 
 
-@pytest.mark.parametrize("what", FROM_A_NODE)
-def test_from_the_address_of_a_node_its_certificate_lets_in_and_nothing_else(node, what, machines, wallet, tunnels):
-    attempt = FROM_A_NODE[what]
-    shown = attempt[0] and wallet(node, attempt[0])
-    if attempt[0] and not shown:
+@pytest.mark.parametrize("case", FROM_A_NODE)
+def test_login_from_node_address_requires_node_certificate(node, case, machines, client_certificate, tunnels):
+    attempt = FROM_A_NODE[case]
+    certificate = attempt[0] and client_certificate(node, attempt[0])
+    if attempt[0] and not certificate:
         pytest.skip("the key of the CA is not on this machine")
     if attempt[3] and other_rules(node, attempt):
         pytest.skip("citus_hba has a rule for that role")
     [machine] = [each for each in machines.values() if node.name in map(str, each.nodes)]
-    judged(node, what, attempt, knock(node, tunnels(machine, node), shown, attempt[1], attempt[2]))
+    judged(node, case, attempt, knock(node, tunnels(machine, node), certificate, attempt[1], attempt[2]))
 
 
-@pytest.mark.parametrize("what", FROM_ELSEWHERE)
-def test_from_another_machine_the_application_comes_in_where_it_may(node, what, machines, wallet, tunnels):
-    attempt = FROM_ELSEWHERE[what]
-    shown = attempt[0] and wallet(node, attempt[0])
-    strangers = [each for each in machines.values() if not each.nodes]
-    if not strangers:
+@pytest.mark.parametrize("case", FROM_ELSEWHERE)
+def test_only_the_application_can_log_in_from_other_machines(node, case, machines, client_certificate, tunnels):
+    attempt = FROM_ELSEWHERE[case]
+    certificate = attempt[0] and client_certificate(node, attempt[0])
+    other_machines = [each for each in machines.values() if not each.nodes]
+    if not other_machines:
         pytest.skip("every machine is a node")
-    if attempt[0] and not shown:
+    if attempt[0] and not certificate:
         pytest.skip("the key of the CA is not on this machine")
     if other_rules(node, attempt):
         pytest.skip("citus_hba has a rule for that role")
-    machine = strangers[0]
-    [own] = [each for each in machines.values() if node.name in map(str, each.nodes)]
-    if f"the PostgreSQL of {node}" in peers.closed(own, machine):
-        pytest.skip("the firewall keeps it away, which test_doors.py tries")
-    comes_from = machine.told["comes_from"][node.vars["citus_address"]]
-    if comes_from is None:
-        pytest.skip(f"{machine} does not know the address of {node}")
-    if attempt[3] != NO_ENTRY and not may_call(node, comes_from):
+    machine = other_machines[0]
+    [node_machine] = [each for each in machines.values() if node.name in map(str, each.nodes)]
+    if f"the PostgreSQL of {node}" in peers.closed(node_machine, machine):
+        pytest.skip("the firewall blocks this machine; test_doors.py covers that")
+    source_address = machine.probe_results["comes_from"][node.vars["citus_address"]]
+    if source_address is None:
+        pytest.skip(f"{machine} cannot resolve or reach the address of {node}")
+    if attempt[3] != NO_ENTRY and not may_call(node, source_address):
         attempt = (*attempt[:3], NO_ENTRY)
-    judged(node, what, attempt, knock(node, tunnels(machine, node), shown, attempt[1], attempt[2]))
+    judged(node, case, attempt, knock(node, tunnels(machine, node), certificate, attempt[1], attempt[2]))
 
 
 def may_call(node, address):
-    """Return whether the application may come from an address; a name counts as none."""
+    """Return whether an address is in one of the citus_clients networks. Host names in that list are ignored."""
     for network in node.vars["citus_clients"]:
         try:
             if ipaddress.ip_address(address) in ipaddress.ip_network(network):
@@ -203,8 +207,8 @@ def test_application_cannot_run_privileged_statements(node, ddl_propagation):
                 assert isinstance(denied.value, psycopg.errors.InsufficientPrivilege), (statement, denied.value)
 
 
-def test_whoever_was_refused_stands_in_the_log(node):
-    """It comes after those that were."""
-    found = node.run(f"tail -n 2000 /var/log/postgresql/{node.unit.replace('@', '-').replace('.service', '.log')}")
+def test_rejected_logins_are_logged(node):
+    """This test depends on the rejected attempts of the previous tests."""
+    log = node.run(f"tail -n 2000 /var/log/postgresql/{node.unit.replace('@', '-').replace('.service', '.log')}")
     for reason in (NO_ENTRY, "password authentication failed", "certificate verify failed", "must be .*superuser"):
-        assert re.search(reason, found), reason
+        assert re.search(reason, log), reason

@@ -1,4 +1,4 @@
-"""Is what the inventory says of monitoring true on its machines? Changes nothing, so it may be asked of production."""
+"""Monitoring matches the inventory. These tests change nothing, so they are safe to run against production."""
 
 import re
 import ssl
@@ -9,16 +9,16 @@ import pytest
 
 
 def pytest_generate_tests(metafunc):
-    for name in {"machine", "watcher"} & set(metafunc.fixturenames):
+    for name in {"machine", "prometheus_host"} & set(metafunc.fixturenames):
         found = _machines(metafunc.config)
-        chosen = {key: each for key, each in found.items() if name == "machine" or each.watches}
+        chosen = {key: each for key, each in found.items() if name == "machine" or each.runs_prometheus}
         metafunc.parametrize(name, chosen.values(), ids=list(chosen), scope="session")
 
 
 def _machines(config):
     inventory = config.getoption("ansible_inventory")
     if not inventory:
-        raise pytest.UsageError("which inventory? --ansible-inventory=inventories/<environment>")
+        raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     if not hasattr(config, "_machines"):
         config._machines = monitoring.read(inventory)
     return config._machines
@@ -35,57 +35,59 @@ def test_units_run_and_start_at_boot(machine):
         assert service.is_running and service.is_enabled, unit
 
 
-def test_each_listens_where_the_inventory_says_and_nowhere_else(machine):
+def test_units_listen_only_on_declared_addresses(machine):
     rows = [line.split() for line in machine.run("ss --listening --tcp --udp --numeric --no-header").splitlines()]
     for unit, (address, port) in machine.units.items():
-        at = f"[{address}]" if ":" in address else address
-        assert {row[4] for row in rows if row[4].endswith(f":{port}")} == {f"{at}:{port}"}, unit
-    # the port on which Alertmanagers find each other
+        host = f"[{address}]" if ":" in address else address
+        assert {row[4] for row in rows if row[4].endswith(f":{port}")} == {f"{host}:{port}"}, unit
+    # Alertmanager's cluster port
     assert not [row for row in rows if row[4].endswith(":9094")]
 
 
-def test_an_exporter_answers_those_who_watch_alone(machine, machines):
-    """systemd holds the packets back where the kernel lets it, which that of a container may not."""
-    watchers = {address for each in machines.values() if each.watches for address, _port in [first(each)]}
+def test_exporters_allow_only_prometheus_and_local_addresses(machine, machines):
+    """Check the unit's properties only: IPAddressDeny= needs kernel support that containers may lack."""
+    prometheus_addresses = {
+        address for each in machines.values() if each.runs_prometheus for address, _port in [first(each)]
+    }
     for unit in machine.units:
         if unit.endswith("-exporter.service"):
-            shown = machine.run(f"systemctl show {unit} --property IPAddressDeny,IPAddressAllow").splitlines()
-            told = dict(line.split("=", 1) for line in shown)
-            assert set(told["IPAddressDeny"].split()) == {"0.0.0.0/0", "::/0"}, unit
-            allowed = {each.removesuffix("/32").removesuffix("/128") for each in told["IPAddressAllow"].split()}
+            lines = machine.run(f"systemctl show {unit} --property IPAddressDeny,IPAddressAllow").splitlines()
+            properties = dict(line.split("=", 1) for line in lines)
+            assert set(properties["IPAddressDeny"].split()) == {"0.0.0.0/0", "::/0"}, unit
+            allowed = {each.removesuffix("/32").removesuffix("/128") for each in properties["IPAddressAllow"].split()}
             servers = machine.redis_addresses if "redis" in unit else set()
-            assert allowed == {"127.0.0.0/8", "::1", first(machine)[0], *watchers, *servers}, unit
+            assert allowed == {"127.0.0.0/8", "::1", first(machine)[0], *prometheus_addresses, *servers}, unit
 
 
 def first(machine):
     return next(iter(machine.units.values()))
 
 
-def test_units_are_closed_in(machine):
+def test_units_have_low_exposure_scores(machine):
     for unit in machine.units:
-        shown = machine.run(f"systemd-analyze security --no-pager {unit} | tail -1")
-        assert float(shown.split("level for ")[1].split(":")[1].split()[0]) < 4, f"{unit}: {shown}"
+        summary = machine.run(f"systemd-analyze security --no-pager {unit} | tail -1")
+        assert float(summary.split("level for ")[1].split(":")[1].split()[0]) < 4, f"{unit}: {summary}"
 
 
-def test_every_target_is_there_and_up(watcher, machines):
-    until = time.monotonic() + 60
+def test_all_expected_targets_are_up(prometheus_host, machines):
+    deadline = time.monotonic() + 60
     while True:
-        found = watcher.targets()
-        if set(found.values()) == {"up"} or time.monotonic() > until:
+        targets = prometheus_host.targets()
+        if set(targets.values()) == {"up"} or time.monotonic() > deadline:
             break
         time.sleep(1)
-    assert set(found) == monitoring.wanted_targets(machines, watcher)
-    assert {target: health for target, health in found.items() if health != "up"} == {}
+    assert set(targets) == monitoring.wanted_targets(machines, prometheus_host)
+    assert {target: health for target, health in targets.items() if health != "up"} == {}
 
 
-def test_every_server_answers_its_exporter(watcher):
+def test_exporters_can_connect_to_all_servers(prometheus_host):
     for metric in ("redis_up", "pg_up"):
-        assert [labels for labels, value in watcher.query(metric) if value != 1] == []
+        assert [labels for labels, value in prometheus_host.query(metric) if value != 1] == []
 
 
-def test_what_is_kept_is_kept_as_long_as_it_should(watcher):
-    flags = watcher.prometheus("status/flags")
-    assert in_days(flags["storage.tsdb.retention.time"]) == in_days(watcher.vars["monitoring_retention"])
+def test_retention_matches_the_inventory(prometheus_host):
+    flags = prometheus_host.prometheus("status/flags")
+    assert in_days(flags["storage.tsdb.retention.time"]) == in_days(prometheus_host.vars["monitoring_retention"])
 
 
 def in_days(text):
@@ -95,53 +97,57 @@ def in_days(text):
     return pytest.approx(sum(int(number) * days[unit] for number, unit in parts))
 
 
-def test_rules_are_loaded_and_evaluated(watcher):
-    groups = watcher.prometheus("rules")["groups"]
+def test_rules_are_loaded_and_evaluated(prometheus_host):
+    groups = prometheus_host.prometheus("rules")["groups"]
     rules = [rule for group in groups for rule in group["rules"]]
     assert len([rule for rule in rules if rule["type"] == "alerting"]) >= 30
     assert {rule["name"]: rule["lastError"] for rule in rules if rule["health"] == "err"} == {}
-    said = {**monitoring.thresholds(), **watcher.vars["monitoring_thresholds"]}
-    found = {
+    expected = {**monitoring.thresholds(), **prometheus_host.vars["monitoring_thresholds"]}
+    actual = {
         labels["__name__"].removeprefix("cistern:threshold:"): value
-        for labels, value in watcher.query('{__name__=~"cistern:threshold:.+"}')
+        for labels, value in prometheus_host.query('{__name__=~"cistern:threshold:.+"}')
     }
-    assert found == pytest.approx(said)
+    assert actual == pytest.approx(expected)
 
 
-def test_alerts_have_a_way(watcher):
-    # Prometheus that has just started has not looked at its rules yet
-    until = time.monotonic() + 60
-    while not watcher.query("ALERTS{alertname='Watchdog', alertstate='firing'}") and time.monotonic() < until:
+def test_watchdog_fires_and_alertmanager_is_connected(prometheus_host):
+    # Right after it starts, Prometheus has not yet evaluated its rules.
+    deadline = time.monotonic() + 60
+    while (
+        not prometheus_host.query("ALERTS{alertname='Watchdog', alertstate='firing'}") and time.monotonic() < deadline
+    ):
         time.sleep(1)
-    assert watcher.query("ALERTS{alertname='Watchdog', alertstate='firing'}")
-    assert watcher.prometheus("alertmanagers")["activeAlertmanagers"]
+    assert prometheus_host.query("ALERTS{alertname='Watchdog', alertstate='firing'}")
+    assert prometheus_host.prometheus("alertmanagers")["activeAlertmanagers"]
 
 
-def test_the_end_of_each_certificate_is_told(machine, watcher):
-    speak = "$(ls /etc/ssl/cistern-redis/*/endpoints | sed 's/endpoints$/*.crt/')"
-    paths = machine.host.run(f"ls {speak} /etc/ssl/cistern-citus/*.crt").stdout.split()
-    told = watcher.query(f"cistern_certificate_end_seconds{{instance='{machine.name}'}}")
-    ends = [machine.run(f"openssl x509 -noout -enddate -in {path}").strip().removeprefix("notAfter=") for path in paths]
-    assert {labels["path"]: value for labels, value in told} == {
-        path: ssl.cert_time_to_seconds(end) for path, end in zip(paths, ends)
+def test_exports_expiry_time_of_each_certificate(machine, prometheus_host):
+    redis_certificates = "$(ls /etc/ssl/cistern-redis/*/endpoints | sed 's/endpoints$/*.crt/')"
+    paths = machine.host.run(f"ls {redis_certificates} /etc/ssl/cistern-citus/*.crt").stdout.split()
+    samples = prometheus_host.query(f"cistern_certificate_end_seconds{{instance='{machine.name}'}}")
+    expiry_dates = [
+        machine.run(f"openssl x509 -noout -enddate -in {path}").strip().removeprefix("notAfter=") for path in paths
+    ]
+    assert {labels["path"]: value for labels, value in samples} == {
+        path: ssl.cert_time_to_seconds(expiry) for path, expiry in zip(paths, expiry_dates)
     }
 
 
-def test_known_holes_of_redis_are_told(machine, watcher):
-    """Its changelog says it, as the package has it or, after an upgrade without a restart, as it was."""
-    told = watcher.query(f"cistern_redis_hole{{instance='{machine.name}'}}")
+def test_exports_known_redis_vulnerabilities(machine, prometheus_host):
+    """Every CVE in the package's changelog must be reported as fixed."""
+    samples = prometheus_host.query(f"cistern_redis_hole{{instance='{machine.name}'}}")
     package = (
         "$(dpkg-query --show --showformat '${Package} ' redis-server redis-sentinel 2> /dev/null | cut -d ' ' -f 1)"
     )
-    log = machine.host.run(f"zcat /usr/share/doc/{package}/changelog.Debian.gz").stdout
-    assert bool(told) == bool({"redis", "redis_sentinel"} & set(machine.groups))
-    closed = {labels["id"] for labels, value in told if value == 0}
-    assert {labels["id"] for labels, _value in told if labels["id"] in log} <= closed
+    changelog = machine.host.run(f"zcat /usr/share/doc/{package}/changelog.Debian.gz").stdout
+    assert bool(samples) == bool({"redis", "redis_sentinel"} & set(machine.groups))
+    fixed = {labels["id"] for labels, value in samples if value == 0}
+    assert {labels["id"] for labels, _value in samples if labels["id"] in changelog} <= fixed
 
 
-def test_secrets_are_their_readers_alone(machine):
+def test_secret_files_are_readable_only_by_their_owners(machine):
     modes = {"/etc/cistern/cistern-exporter.password": "root:root 600", "/etc/prometheus/alertmanager.yml": None}
-    if machine.watches:
+    if machine.runs_prometheus:
         modes["/etc/prometheus/alertmanager.yml"] = "prometheus:prometheus 600"
     for path, mode in modes.items():
         found = machine.host.run(f"stat --format '%U:%G %a' {path}").stdout.strip()

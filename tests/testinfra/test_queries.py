@@ -1,9 +1,10 @@
-"""Has every query that Cistern ships an answer? Asks the Prometheus of the group monitoring; changes nothing.
+"""Every rule and dashboard query returns data from the monitoring group's Prometheus. These tests change nothing.
 
-Of an alert, which has an answer only while something is wrong, each series that it looks at must be there.
-PROMETHEUS_URL=http://localhost:9090 in the environment asks that one, without SSH and without an inventory.
-EVERY_PART=1 says that all there is to ask about is there: keys, lookups, replicas, Citus. Then nothing is left out for
-want of it, but for the parts that it names: EVERY_PART="1,Redis Cluster".
+Alerts return data only while they fire, so for alerts each series selector is checked instead.
+
+Set PROMETHEUS_URL=http://localhost:9090 to query that server without SSH or an inventory. Queries about an absent
+component (keys, lookups, replicas, Citus) are skipped. Set EVERY_PART=1 to require all components, or
+EVERY_PART="1,Redis Cluster" to require all except the listed ones.
 """
 
 import base64
@@ -18,15 +19,15 @@ import pytest
 import queries
 from inventory import host_vars_of, ssh
 
-# What a well deployment does not have, and why. Everything else must be there.
+# {reason: patterns of queries that return no data on a healthy deployment}
 EMPTY = {
-    "the exporter may look": [r"redis_exporter_last_scrape_error\{.*NOPERM"],
-    "a cache evicts": [r"^redis_instance_info\{.*(noeviction|volatile)"],
-    "the exporter of Debian 12 and Ubuntu 24.04 does not tell it": [r"^redis_max_clients"],
-    "nothing is wrong": [r"^ALERTS\{"],
+    "the exporter has all required permissions": [r"redis_exporter_last_scrape_error\{.*NOPERM"],
+    "caches use an allkeys eviction policy": [r"^redis_instance_info\{.*(noeviction|volatile)"],
+    "the exporter in Debian 12 and Ubuntu 24.04 lacks this metric": [r"^redis_max_clients"],
+    "no alert is firing": [r"^ALERTS\{"],
     "no shard is being moved": [r"pg_replication_slots_pg_wal_lsn_diff"],
 }
-# What there may not be: which queries are about it, and what Prometheus has where it is there.
+# {optional component: (pattern of the queries that need it, query that detects it)}
 PARTS = {
     "Citus": (r"\bpg_|citus_|postgresql", 'up{job="postgresql"}'),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
@@ -43,13 +44,13 @@ PARTS = {
     ),
     "server with a certificate": (r"cistern_certificate_", "cistern_certificate_end_seconds"),
     "key family": (r"cache_(?!hit)", "cistern:cache_family_ttl_seconds"),
-    "key that a walk has seen": (
+    "scanned key": (
         r"cache_\w+:ratio|cache_(keys|bytes):max(\{[^}]*\})?\)* > 0|cache_walk_keys\)* > 0|pttl",
         "cistern_cache_walk_keys > 0",
     ),
 }
 WHOLE = dict(queries.queries())
-PATIENCE = 120  # a rate has no answer before the second scrape, and what is recorded from it none before the next turn
+PATIENCE = 120  # A rate needs two scrapes, and a recording rule based on it needs one more evaluation.
 
 ASK = """
 import base64, json, sys, urllib.parse, urllib.request
@@ -66,85 +67,94 @@ print(json.dumps({expr: series(expr) for expr in asked}))
 
 
 def pytest_generate_tests(metafunc):
-    """Nothing is asked where the inventory has no monitoring."""
-    there = os.environ.get("PROMETHEUS_URL") or watchers(metafunc.config)
+    """Generate no test cases if the inventory has no monitoring group."""
+    has_prometheus = os.environ.get("PROMETHEUS_URL") or watchers(metafunc.config)
     for fixture, values in (("name", WHOLE), ("selector", queries.every_selector())):
         if fixture in metafunc.fixturenames:
-            metafunc.parametrize(fixture, values if there else [])
+            metafunc.parametrize(fixture, values if has_prometheus else [])
 
 
 def watchers(config):
-    """The hosts of the group monitoring, and what the inventory says of them."""
+    """Return {name: variables} for the hosts in the monitoring group."""
     inventory = config.getoption("ansible_inventory")
     if not inventory:
-        raise pytest.UsageError("which inventory? --ansible-inventory=inventories/<environment>")
+        raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
     if not hasattr(config, "_watchers"):
         config._watchers = host_vars_of(inventory, "monitoring", "monitoring", ("monitoring_",))
     return config._watchers
 
 
 @pytest.fixture(scope="session")
-def ask(pytestconfig):
-    """A function that takes expressions and returns how many series each has, or why it is refused."""
+def count_series(pytestconfig):
+    """A function that takes expressions and returns {expression: number of series, or the error message}."""
     url = os.environ.get("PROMETHEUS_URL")
     if url:
-        return lambda asked: json.loads(subprocess.check_output([sys.executable, "-c", ASK, url, packed(asked)]))
+        return lambda expressions: json.loads(
+            subprocess.check_output([sys.executable, "-c", ASK, url, packed(expressions)])
+        )
     name, host_vars = next(iter(watchers(pytestconfig).items()))
     host = ssh(host_vars, host_vars.get("ansible_host", name))
     address = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host_vars["monitoring_bind"], host_vars["monitoring_bind"])
     url = f"http://{f'[{address}]' if ':' in address else address}:{host_vars['monitoring_prometheus_port']}"
-    return lambda asked: json.loads(host.check_output("python3 -c %s %s %s", ASK, url, packed(asked)))
+    return lambda expressions: json.loads(host.check_output("python3 -c %s %s %s", ASK, url, packed(expressions)))
 
 
-def packed(asked):
-    return base64.b64encode(json.dumps(list(asked)).encode()).decode()
+def packed(expressions):
+    return base64.b64encode(json.dumps(list(expressions)).encode()).decode()
 
 
 @pytest.fixture(scope="session")
-def answers(ask):
-    """What every query and selector finds; those without data are asked again for a while."""
-    found = {}
-    missing = {*WHOLE.values(), *queries.every_selector(), *(there for _about, there in PARTS.values())}
-    end = time.monotonic() + PATIENCE
+def series_counts(count_series):
+    """The series count of every query and selector. Queries without data are retried until a timeout."""
+    counts = {}
+    missing = {
+        *WHOLE.values(),
+        *queries.every_selector(),
+        *(detection_query for _pattern, detection_query in PARTS.values()),
+    }
+    deadline = time.monotonic() + PATIENCE
     while True:
-        found.update(ask(sorted(missing)))
-        missing = {expr for expr, count in found.items() if count == 0 and not reason_of(expr)}
-        missing -= {expr for expr in missing if part_that_is_not_there(expr, found)}
-        if not missing or time.monotonic() > end:
-            return found
+        counts.update(count_series(sorted(missing)))
+        missing = {expr for expr, count in counts.items() if count == 0 and not reason_of(expr)}
+        missing -= {expr for expr in missing if part_that_is_not_there(expr, counts)}
+        if not missing or time.monotonic() > deadline:
+            return counts
         time.sleep(5)
 
 
 def reason_of(expr):
-    return next((why for why, patterns in EMPTY.items() if any(re.search(each, expr) for each in patterns)), None)
+    return next((reason for reason, patterns in EMPTY.items() if any(re.search(each, expr) for each in patterns)), None)
 
 
-def part_that_is_not_there(expr, found):
+def part_that_is_not_there(expr, counts):
     named = os.environ.get("EVERY_PART", ",".join(PARTS)).split(",")
     parts = ((part, *PARTS[part]) for part in named if part in PARTS)
-    return next((part for part, about, there in parts if re.search(about, expr) and not found[there]), None)
+    return next(
+        (part for part, pattern, detection_query in parts if re.search(pattern, expr) and not counts[detection_query]),
+        None,
+    )
 
 
-def check(expr, found):
-    part = part_that_is_not_there(expr, found)
+def check(expr, counts):
+    part = part_that_is_not_there(expr, counts)
     if part:
         pytest.skip(f"there is no {part}")
-    assert isinstance(found[expr], int), f"{found[expr]}: {expr}"
-    if not found[expr] and reason_of(expr):
+    assert isinstance(counts[expr], int), f"{counts[expr]}: {expr}"
+    if not counts[expr] and reason_of(expr):
         pytest.skip(reason_of(expr))
-    assert found[expr], f"no data: {expr}"
+    assert counts[expr], f"no data: {expr}"
 
 
-def test_a_panel_or_a_recording_rule_has_data(name, answers):
-    check(WHOLE[name], answers)
+def test_panel_or_recording_rule_returns_data(name, series_counts):
+    check(WHOLE[name], series_counts)
 
 
-def test_a_series_that_is_looked_at_is_there(selector, answers):
-    check(selector, answers)
+def test_selector_matches_a_series(selector, series_counts):
+    check(selector, series_counts)
 
 
-def test_what_may_be_empty_is_little_and_asked_for():
-    asked = [*WHOLE.values(), *queries.every_selector()]
+def test_exemptions_are_few_and_all_in_use():
+    expressions = [*WHOLE.values(), *queries.every_selector()]
     patterns = [pattern for each in EMPTY.values() for pattern in each]
-    assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in asked)] == []
-    assert len(EMPTY) <= 5 and sum(bool(reason_of(expr)) for expr in asked) <= 0.1 * len(asked)
+    assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in expressions)] == []
+    assert len(EMPTY) <= 5 and sum(bool(reason_of(expr)) for expr in expressions) <= 0.1 * len(expressions)

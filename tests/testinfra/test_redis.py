@@ -1,4 +1,4 @@
-"""Is what the inventory says true on the server? Changes nothing, so it may be asked of production."""
+"""Each Redis server matches the inventory. These tests change nothing, so they are safe to run against production."""
 
 import base64
 import re
@@ -9,16 +9,16 @@ import redis
 import sentinels as suite
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives import size_in_bytes
 
-# What the baseline alone says, an older server does without.
+# The minimum Redis version of baseline directives. The role omits them on older servers.
 SINCE = {"cluster-ping-interval": (7, 2)}
 
 
-def test_it_answers_with_the_password(instance):
+def test_accepts_the_password(instance):
     assert instance.redis().ping()
 
 
 @pytest.mark.parametrize("password", ["", "not the password"])
-def test_it_refuses_anyone_else(instance, password):
+def test_rejects_missing_or_wrong_password(instance, password):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
@@ -26,7 +26,7 @@ def test_it_refuses_anyone_else(instance, password):
         instance.redis(password=password).ping()
 
 
-def test_users_log_in_as_the_inventory_says(instance):
+def test_declared_users_can_log_in(instance):
     client = instance.redis(single_connection_client=True)
     for user in instance.vars["redis_users"]:
         if user.get("state") == "absent":
@@ -38,24 +38,24 @@ def test_users_log_in_as_the_inventory_says(instance):
             client.execute_command("AUTH", user["name"], "not the password")
 
 
-def test_it_listens_where_the_inventory_says_and_nowhere_else(instance):
-    listens = listening(instance.run, instance.pid())
+def test_listens_only_on_declared_addresses(instance):
+    actual = listening(instance.run, instance.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in instance.vars["redis_bind"]}
-    assert listens == {f"{address.lstrip('-')}:{port}" for address in wanted for port in instance.ports()}
+    assert actual == {f"{address.lstrip('-')}:{port}" for address in wanted for port in instance.ports()}
 
 
 def test_every_directive_is_in_effect(instance):
     client = instance.redis()
     version = tuple(map(int, client.info("server")["redis_version"].split(".")))
-    known = {name: value for name, value in instance.directives().items() if version >= SINCE.get(name, ())}
-    runs = {name: client.config_get(name).get(name) for name in known}
-    wanted = {name: as_server(name, value) for name, value in known.items()}
-    # the server tells the folder that a link leads to
-    assert runs == {**wanted, "dir": instance.run(f"realpath {wanted['dir']}")}
+    supported = {name: value for name, value in instance.directives().items() if version >= SINCE.get(name, ())}
+    actual = {name: client.config_get(name).get(name) for name in supported}
+    wanted = {name: as_server(name, value) for name, value in supported.items()}
+    # Redis reports the directory with symbolic links resolved.
+    assert actual == {**wanted, "dir": instance.run(f"realpath {wanted['dir']}")}
 
 
 def as_server(name, value):
-    """Return a value of the inventory as CONFIG GET says it."""
+    """Return an inventory value in the format of CONFIG GET."""
     if isinstance(value, bool):
         return "yes" if value else "no"
     if isinstance(value, list):
@@ -65,8 +65,8 @@ def as_server(name, value):
     return str(value)
 
 
-def test_what_the_file_says_survives_a_restart(instance):
-    """The file and the running server agree, so that the next start changes nothing."""
+def test_config_file_matches_running_configuration(instance):
+    """A restart must not change any setting."""
     client = instance.redis()
     lines = [
         line.split(None, 1)
@@ -81,7 +81,7 @@ def test_what_the_file_says_survives_a_restart(instance):
     }
 
 
-def test_files_belong_to_whom_they_should(instance):
+def test_files_have_expected_owners_and_modes(instance):
     expected = {
         instance.conf: ("redis", "redis", 0o640),
         instance.vars["redis_data_dir"]: ("redis", "redis", 0o750),
@@ -91,34 +91,34 @@ def test_files_belong_to_whom_they_should(instance):
     assert {path: (file.user, file.group, file.mode & 0o777) for path, file in found.items()} == expected
 
 
-def test_the_unit_runs_now_and_after_a_reboot(instance):
+def test_unit_is_running_and_enabled(instance):
     service = instance.host.service(instance.unit)
     assert service.is_running and service.is_enabled
 
 
-def test_the_server_is_not_root(instance):
+def test_server_runs_as_redis_user(instance):
     assert instance.run(f"stat --format %U /proc/{instance.pid()}") == "redis"
 
 
-def test_there_are_descriptors_for_every_client(instance):
+def test_open_file_limit_covers_maxclients(instance):
     limits = instance.run(f"cat /proc/{instance.pid()}/limits")
     allowed = int(re.search(r"Max open files\s+\d+\s+(\d+)", limits).group(1))
     machine = int(instance.run("cat /proc/1/limits | sed -n 's/^Max open files *[0-9]* *\\([0-9]*\\).*/\\1/p'"))
     assert allowed >= min(int(instance.redis().config_get("maxclients")["maxclients"]) + 32, machine)
 
 
-def test_the_unit_is_closed_further_than_packaged(instance):
+def test_unit_is_more_restricted_than_packaged(instance):
     assert exposure.is_lower_than_packaged(instance.run, instance.unit)
 
 
 def listening(run, pid):
-    """Return where a process listens. Root of a container may not see whose a socket is, where its owner may."""
-    ask = "ss --listening --tcp --numeric --processes --no-header"
-    rows = [line.split() for line in run(f"{ask}; runuser -u redis -- {ask}").splitlines()]
+    """Return a process's listening addresses. In a container, only the socket's owner may see its process."""
+    command = "ss --listening --tcp --numeric --processes --no-header"
+    rows = [line.split() for line in run(f"{command}; runuser -u redis -- {command}").splitlines()]
     return {row[3] for row in rows if f"pid={pid}," in row[-1]}
 
 
-def test_the_kernel_is_set_at_boot_and_now(instance):
+def test_kernel_settings_are_applied_and_persistent(instance):
     if not instance.vars["redis_kernel"]:
         assert not instance.host.file("/etc/sysctl.d/60-redis.conf").exists
         return
@@ -135,44 +135,44 @@ def test_the_kernel_is_set_at_boot_and_now(instance):
         assert "[always]" not in instance.run("cat /sys/kernel/mm/transparent_hugepage/enabled")
 
 
-def test_a_server_that_failed_is_started_again_for_as_long_as_it_takes(instance):
-    told = unit_says(
+def test_unit_restarts_indefinitely_after_the_failover_delay(instance):
+    properties = unit_says(
         instance.run, instance.unit, "StartLimitIntervalUSec", "TimeoutStartUSec", "Restart", "RestartUSec"
     )
-    assert told["StartLimitIntervalUSec"] == "0" and told["Restart"] == "always"
-    assert told["TimeoutStartUSec"] == "infinity", "a big data set takes longer to read"
-    # under Sentinel not before a replica has its place: the others need one time to find it gone, and another to act
-    gone = {**suite.BASELINE, **instance.vars["redis_sentinel_config"]}["down-after-milliseconds"]
+    assert properties["StartLimitIntervalUSec"] == "0" and properties["Restart"] == "always"
+    assert properties["TimeoutStartUSec"] == "infinity", "loading a large dataset can take arbitrarily long"
+    # The restart must wait for a failover: one timeout to detect the failure and another to promote a replica.
+    detection_ms = {**suite.BASELINE, **instance.vars["redis_sentinel_config"]}["down-after-milliseconds"]
     if instance.vars["redis_mode"] == "cluster":
-        gone = instance.directives()["cluster-node-timeout"]
-    stays = span_in_seconds(told["RestartUSec"])
+        detection_ms = instance.directives()["cluster-node-timeout"]
+    restart_delay = span_in_seconds(properties["RestartUSec"])
     if instance.vars["redis_mode"] in ("sentinel", "cluster"):
-        assert 2 * int(gone) / 1000 <= stays < 2 * int(gone) / 1000 + 1
+        assert 2 * int(detection_ms) / 1000 <= restart_delay < 2 * int(detection_ms) / 1000 + 1
     else:
-        assert stays == 1
+        assert restart_delay == 1
 
 
 def unit_says(run, unit, *properties):
-    """Return {property: value} of a unit, as systemd has it loaded."""
+    """Return {property: value} from `systemctl show`."""
     lines = run(f"systemctl show --property {','.join(properties)} {unit}").splitlines()
     return dict(line.split("=", 1) for line in lines)
 
 
 def span_in_seconds(text):
-    """Return the seconds of a time span as systemd writes it, such as 1min 30s."""
+    """Convert a systemd time span such as "1min 30s" to seconds."""
     units = {"h": 3600, "min": 60, "s": 1, "ms": 0.001, "us": 0.000001}
     parts = re.findall(r"([\d.]+)(h|min|s|ms|us)\b", text)
     assert parts, text
     return sum(float(number) * units[unit] for number, unit in parts)
 
 
-def test_the_log_is_rotated(instance):
+def test_logrotate_keeps_twelve_logs(instance):
     if instance.vars["redis_log_file"]:
         assert kept_logs(instance.run, instance.vars["redis_log_file"]) == 12
 
 
 def kept_logs(run, log):
-    """Return how many old ones of a log logrotate keeps, as it says itself."""
+    """Return the number of rotations that logrotate keeps of a log file."""
     plan = run("logrotate --debug /etc/logrotate.conf 2>&1")
     rules = re.split(r"^rotating pattern: ", plan, flags=re.MULTILINE)[1:]
     [rule] = [each for each in rules if re.search(rf"^considering log {re.escape(log)}$", each, re.MULTILINE)]
@@ -192,8 +192,8 @@ PLACES = {
 
 
 @pytest.mark.parametrize("place", PLACES)
-def test_the_password_is_nowhere_it_should_not_be(instance, place):
-    # the pattern travels encoded, lest this very test put the password into a list of processes
+def test_password_does_not_leak(instance, place):
+    # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(instance.vars["redis_password"].encode()).decode()
     found = instance.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
@@ -202,8 +202,8 @@ def test_the_password_is_nowhere_it_should_not_be(instance, place):
     assert found.stdout.strip() == "0", place
 
 
-def test_the_server_reaches_its_data_and_its_log(instance):
-    """Asked as its user, for a folder on the way may be closed to it."""
-    places = [instance.vars["redis_data_dir"], instance.vars["redis_log_file"]]
-    for path in filter(None, places):
+def test_redis_user_can_write_data_directory_and_log(instance):
+    """Test as the redis user, because a parent directory may deny access."""
+    paths = [instance.vars["redis_data_dir"], instance.vars["redis_log_file"]]
+    for path in filter(None, paths):
         instance.run(f"runuser -u redis -- test -w {path}")

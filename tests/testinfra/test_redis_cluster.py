@@ -1,4 +1,4 @@
-"""Is a Redis Cluster one: every slot served, each copied on another machine, as each of its nodes says?"""
+"""A Redis Cluster serves all slots, and each shard has replicas on other machines."""
 
 import collections
 
@@ -8,7 +8,7 @@ SLOTS = 16384
 
 
 def shards(node):
-    """Return [{slots, primary, replicas}] as a node says, the instances as (address, port)."""
+    """Return a node's CLUSTER SLOTS as {primary: {slots: count, replicas: set}}, with nodes as (address, port)."""
     found = {}
     for first, last, primary, *replicas in node.redis().execute_command("CLUSTER SLOTS"):
         address, port = primary[0], primary[1]
@@ -17,13 +17,13 @@ def shards(node):
     return found
 
 
-def test_every_node_says_the_same_of_all_slots(cluster_nodes):
-    told = [shards(node) for node in cluster_nodes]
-    assert sum(shard["slots"] for shard in told[0].values()) == SLOTS
-    assert all(each == told[0] for each in told)
+def test_all_slots_are_served_and_nodes_agree_on_owners(cluster_nodes):
+    views = [shards(node) for node in cluster_nodes]
+    assert sum(shard["slots"] for shard in views[0].values()) == SLOTS
+    assert all(each == views[0] for each in views)
 
 
-def test_each_primary_is_copied_on_other_machines(cluster_nodes):
+def test_each_primary_has_replicas_on_other_machines(cluster_nodes):
     wanted = cluster_nodes[0].vars["redis_cluster_replicas"]
     for (address, _port), shard in shards(cluster_nodes[0]).items():
         assert len(shard["replicas"]) >= wanted
@@ -31,25 +31,25 @@ def test_each_primary_is_copied_on_other_machines(cluster_nodes):
 
 
 def test_no_machine_has_half_of_the_primaries(cluster_nodes):
-    """The others could not agree that it is gone."""
+    """Otherwise the remaining primaries would lack the majority for a failover."""
     found = shards(cluster_nodes[0])
     machines = collections.Counter(address for address, _port in found)
     assert 2 * max(machines.values()) < len(found)
 
 
-def test_its_nodes_are_those_of_the_inventory(cluster_nodes):
+def test_cluster_members_match_the_inventory(cluster_nodes):
     wanted = {(node.vars["redis_address"].lower(), node.port) for node in cluster_nodes}
     found = shards(cluster_nodes[0])
     assert {*found, *(replica for shard in found.values() for replica in shard["replicas"])} == wanted
 
 
-def test_a_client_finds_its_way(cluster_nodes):
-    some = cluster_nodes[0]
+def test_cluster_client_can_write_and_read_keys(cluster_nodes):
+    node = cluster_nodes[0]
     client = RedisCluster(
-        startup_nodes=[ClusterNode(some.address, some.port)],
-        username=some.user,
-        **some.encrypted(),
-        password=some.vars["redis_password"],
+        startup_nodes=[ClusterNode(node.address, node.port)],
+        username=node.user,
+        **node.encrypted(),
+        password=node.vars["redis_password"],
         decode_responses=True,
         protocol=2,
     )

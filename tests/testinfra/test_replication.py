@@ -1,4 +1,4 @@
-"""Is a replicated deployment one: a single primary, and every other instance a replica that keeps up with it?"""
+"""A replicated deployment has one primary, and all other instances are up-to-date replicas of it."""
 
 import time
 
@@ -7,22 +7,22 @@ def roles(members):
     return {member.name: member.redis().execute_command("ROLE") for member in members}
 
 
-def test_there_is_one_primary(members):
+def test_exactly_one_primary(members):
     assert [role[0] for role in roles(members).values()].count("master") == 1
 
 
-def test_every_replica_follows_the_primary(members):
-    told = roles(members)
-    [primary] = [member for member in members if told[member.name][0] == "master"]
-    place = [primary.vars["redis_address"].lower(), primary.vars["redis_announce_port"] or primary.port]
-    followed = {name: [role[1].lower(), role[2], role[3]] for name, role in told.items() if role[0] == "slave"}
-    assert followed == {member.name: [*place, "connected"] for member in members if member is not primary}
+def test_every_replica_is_connected_to_the_primary(members):
+    replies = roles(members)
+    [primary] = [member for member in members if replies[member.name][0] == "master"]
+    endpoint = [primary.vars["redis_address"].lower(), primary.vars["redis_announce_port"] or primary.port]
+    links = {name: [role[1].lower(), role[2], role[3]] for name, role in replies.items() if role[0] == "slave"}
+    assert links == {member.name: [*endpoint, "connected"] for member in members if member is not primary}
 
 
-def test_the_primary_sees_every_replica_at_its_address(members):
-    told = roles(members)
-    [primary] = [name for name, role in told.items() if role[0] == "master"]
-    seen = {(address.lower(), int(port)) for address, port, _offset in told[primary][2]}
+def test_primary_lists_replicas_at_their_announced_addresses(members):
+    replies = roles(members)
+    [primary] = [name for name, role in replies.items() if role[0] == "master"]
+    seen = {(address.lower(), int(port)) for address, port, _offset in replies[primary][2]}
     wanted = {
         (member.vars["redis_address"].lower(), member.vars["redis_announce_port"] or member.port)
         for member in members
@@ -31,19 +31,19 @@ def test_the_primary_sees_every_replica_at_its_address(members):
     assert seen == wanted
 
 
-def test_replicas_keep_up(members):
-    told = roles(members)
-    [primary] = [member for member in members if told[member.name][0] == "master"]
+def test_replicas_reach_the_primary_offset(members):
+    replies = roles(members)
+    [primary] = [member for member in members if replies[member.name][0] == "master"]
     written = primary.redis().info("replication")["master_repl_offset"]
-    until = time.monotonic() + 10
+    deadline = time.monotonic() + 10
     for member in members:
         while member.redis().info("replication")["master_repl_offset"] < written:
-            assert time.monotonic() < until, f"{member} does not get to offset {written}"
+            assert time.monotonic() < deadline, f"{member} did not reach offset {written}"
             time.sleep(0.05)
 
 
-def test_the_file_says_who_is_followed(members):
-    """So that a restart brings each back in its part."""
+def test_replicaof_in_config_file_matches_current_role(members):
+    """A restart must preserve each instance's role."""
     for member in members:
         role = member.redis().execute_command("ROLE")
         lines = [line for line in member.run(f"cat {member.conf}").splitlines() if line.startswith("replicaof")]

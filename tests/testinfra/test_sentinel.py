@@ -1,4 +1,4 @@
-"""Is what the inventory says true on the Sentinels? Changes nothing, so it may be asked of production."""
+"""Each Sentinel matches the inventory. These tests change nothing, so they are safe to run against production."""
 
 import base64
 
@@ -13,7 +13,7 @@ def pytest_generate_tests(metafunc):
     if "sentinel" in metafunc.fixturenames:
         inventory = metafunc.config.getoption("ansible_inventory")
         if not inventory:
-            raise pytest.UsageError("which inventory? --ansible-inventory=inventories/<environment>")
+            raise pytest.UsageError("specify --ansible-inventory=inventories/<environment>")
         if not hasattr(metafunc.config, "_sentinels"):
             metafunc.config._sentinels = suite.read(inventory)
         found = metafunc.config._sentinels
@@ -21,17 +21,17 @@ def pytest_generate_tests(metafunc):
 
 
 @pytest.fixture(scope="session", autouse=True)
-def closed(pytestconfig):
+def close_tunnels(pytestconfig):
     yield
     suite.close(getattr(pytestconfig, "_sentinels", {}))
 
 
-def test_it_answers_with_the_password(sentinel):
+def test_accepts_the_password(sentinel):
     assert sentinel.redis().ping()
 
 
 @pytest.mark.parametrize("password", ["", "not the password"])
-def test_it_refuses_anyone_else(sentinel, password):
+def test_rejects_missing_or_wrong_password(sentinel, password):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
@@ -39,92 +39,92 @@ def test_it_refuses_anyone_else(sentinel, password):
         sentinel.redis(password=password).ping()
 
 
-def test_it_listens_where_the_inventory_says_and_nowhere_else(sentinel):
-    listens = listening(sentinel.run, sentinel.pid())
+def test_listens_only_on_declared_addresses(sentinel):
+    actual = listening(sentinel.run, sentinel.pid())
     wanted = {f"[{address}]" if ":" in address else address for address in sentinel.vars["redis_sentinel_bind"]}
-    assert listens == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
+    assert actual == {f"{address.lstrip('-')}:{sentinel.host.sentinel_port}" for address in wanted}
 
 
 def test_monitors_its_deployments(sentinel):
-    watched = [suite.pairs(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
-    assert set(watched) >= set(sentinel.watches)
+    names = [suite.pairs(each)["name"] for each in sentinel.redis().execute_command("SENTINEL", "MASTERS")]
+    assert set(names) >= set(sentinel.monitors)
 
 
 def test_settings_of_each_monitor_are_in_effect(sentinel):
-    for name, watched in sentinel.watches.items():
+    for name, deployment in sentinel.monitors.items():
         master = sentinel.master(name)
-        shown = {option: value for option, value in watched.settings.items() if option in master}
-        assert set(suite.BASELINE) <= set(shown)
-        assert {option: int(master[option]) for option in shown} == shown
-        assert int(master["quorum"]) == watched.quorum
+        reported = {option: value for option, value in deployment.settings.items() if option in master}
+        assert set(suite.BASELINE) <= set(reported)
+        assert {option: int(master[option]) for option in reported} == reported
+        assert int(master["quorum"]) == deployment.quorum
 
 
-def test_it_reaches_the_primary_that_everybody_names(sentinel):
-    for name, watched in sentinel.watches.items():
+def test_monitored_master_is_reachable_and_is_the_primary(sentinel):
+    for name, deployment in sentinel.monitors.items():
         master = sentinel.master(name)
-        primary = watched.members[(master["ip"], int(master["port"]))]
+        primary = deployment.members[(master["ip"], int(master["port"]))]
         assert master["flags"] == "master" and int(master["info-refresh"]) < 30000
         assert primary.redis().execute_command("ROLE")[0] == "master"
 
 
-def test_it_knows_every_other_sentinel_and_replica_and_nobody_else(sentinel):
-    for name, watched in sentinel.watches.items():
+def test_known_replicas_and_sentinels_match_the_inventory(sentinel):
+    for name, deployment in sentinel.monitors.items():
         master = sentinel.master(name)
         replicas, others = sentinel.others("REPLICAS", name), sentinel.others("SENTINELS", name)
-        assert set(replicas) == set(watched.members) - {(master["ip"], int(master["port"]))}
-        assert set(others) == watched.sentinels - {sentinel.place}
+        assert set(replicas) == set(deployment.members) - {(master["ip"], int(master["port"]))}
+        assert set(others) == deployment.sentinels - {sentinel.place}
         flags = [set(each["flags"].split(",")) for found in (replicas, others) for each in found.values()]
         assert not [each for each in flags if each & {"s_down", "o_down", "disconnected"}]
         assert {each["master-link-status"] for each in replicas.values()} <= {"ok"}
 
 
-def test_a_failover_would_have_a_majority(sentinel):
-    assert all(sentinel.has_quorum(name) for name in sentinel.watches)
+def test_has_quorum_for_failover(sentinel):
+    assert all(sentinel.has_quorum(name) for name in sentinel.monitors)
 
 
-def test_its_file_belongs_to_it_and_says_what_it_watches(sentinel):
+def test_config_file_has_expected_permissions_and_monitors(sentinel):
     assert sentinel.run(f"stat --format '%U:%G %a' {suite.CONF}") == "redis:redis 640"
     lines = sentinel.run(f"cat {suite.CONF}").splitlines()
     monitors = {line.split()[2]: line.split()[5] for line in lines if line.startswith("sentinel monitor ")}
-    assert monitors.items() >= {name: str(watched.quorum) for name, watched in sentinel.watches.items()}.items()
+    assert monitors.items() >= {name: str(deployment.quorum) for name, deployment in sentinel.monitors.items()}.items()
 
 
-def test_the_unit_runs_now_and_after_a_reboot(sentinel):
+def test_unit_is_running_and_enabled(sentinel):
     service = sentinel.host.host.service(suite.UNIT)
     assert service.is_running and service.is_enabled
     assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == "redis"
 
 
-def test_the_unit_is_closed_further_than_packaged(sentinel):
+def test_unit_is_more_restricted_than_packaged(sentinel):
     assert exposure.is_lower_than_packaged(sentinel.run, suite.UNIT)
 
 
-def test_hooks_are_there_for_each_monitor_and_only_where_wanted(sentinel):
+def test_hook_scripts_are_installed_only_when_declared(sentinel):
     for variable, option, name in (
         ("redis_sentinel_notification_script", "notification-script", "notification"),
         ("redis_sentinel_reconfig_script", "client-reconfig-script", "reconfig"),
     ):
         path = f"/usr/local/lib/cistern/sentinel-{name}"
         wanted = path if sentinel.vars[variable] else None
-        assert {sentinel.master(each).get(option) for each in sentinel.watches} == {wanted}
+        assert {sentinel.master(each).get(option) for each in sentinel.monitors} == {wanted}
         file = sentinel.host.host.file(path)
         assert file.exists == bool(wanted)
         assert not wanted or (file.user, file.mode & 0o777) == ("root", 0o755)
 
 
-def test_one_that_failed_is_started_again_for_as_long_as_it_takes(sentinel):
-    told = unit_says(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
-    assert told == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
+def test_unit_restarts_indefinitely(sentinel):
+    properties = unit_says(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
+    assert properties == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
 
 
-def test_the_log_is_rotated(sentinel):
+def test_logrotate_keeps_twelve_logs(sentinel):
     if sentinel.vars["redis_sentinel_log_file"]:
         assert kept_logs(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
 
 
 @pytest.mark.parametrize("place", PLACES)
-def test_the_password_is_nowhere_it_should_not_be(sentinel, place):
-    # the pattern travels encoded, lest this very test put the password into a list of processes
+def test_password_does_not_leak(sentinel, place):
+    # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(sentinel.vars["redis_sentinel_password"].encode()).decode()
     found = sentinel.host.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"

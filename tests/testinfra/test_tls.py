@@ -1,6 +1,6 @@
-"""Servers that speak TLS: whom they show themselves to, in whose name, and that nothing else is spoken there.
+"""Servers that require TLS have valid certificates and reject plain text and old protocol versions.
 
-Asked from this machine, as by an application.
+The tests connect from the controller, as an application would.
 """
 
 import contextlib
@@ -16,74 +16,80 @@ NOBODY = "somebody-else.example.org"
 
 
 @pytest.fixture
-def encrypted(instance):
+def tls_instance(instance):
     if not instance.by_tls:
-        pytest.skip("its deployment speaks plain text")
+        pytest.skip("the deployment does not require TLS")
     return instance
 
 
-def handshake(instance, port, name=None, ca=None, ciphers="DEFAULT", at=None, shows=True, **settings):
-    """Return the certificate of a server that is called by this name; raises an OSError where that fails."""
+def handshake(
+    instance, port, name=None, ca=None, ciphers="DEFAULT", address=None, present_certificate=True, **settings
+):
+    """Return the server's DER certificate after verifying it for `name`. Raise OSError if the handshake fails."""
     context = ssl.create_default_context(cafile=ca or instance.ca)
     context.set_ciphers(ciphers)
     for key, value in settings.items():
         setattr(context, key, value)
-    if shows and instance.shown():
+    if present_certificate and instance.shown():
         context.load_cert_chain(*instance.shown().values())
-    connection = socket.create_connection((at or instance.address, port), timeout=5)
+    connection = socket.create_connection((address or instance.address, port), timeout=5)
     with connection, context.wrap_socket(connection, server_hostname=name or instance.address) as stream:
-        # with TLS 1.3 a server refuses what it was shown, or not shown, only after that
+        # With TLS 1.3, the server rejects a missing or invalid client certificate only after the handshake.
         stream.settimeout(1)
         with contextlib.suppress(TimeoutError):
             stream.recv(1)
         return stream.getpeercert(binary_form=True)
 
 
-def test_its_certificate_is_its_own_and_has_time_left(encrypted):
-    certificate = x509.load_der_x509_certificate(handshake(encrypted, encrypted.port))
-    left = certificate.not_valid_after_utc - datetime.datetime.now(datetime.timezone.utc)
-    assert left > datetime.timedelta(days=29)
+def test_certificate_matches_the_host_and_is_not_expiring(tls_instance):
+    certificate = x509.load_der_x509_certificate(handshake(tls_instance, tls_instance.port))
+    remaining = certificate.not_valid_after_utc - datetime.datetime.now(datetime.timezone.utc)
+    assert remaining > datetime.timedelta(days=29)
     with pytest.raises(ssl.SSLCertVerificationError):
-        handshake(encrypted, encrypted.port, name=NOBODY)
+        handshake(tls_instance, tls_instance.port, name=NOBODY)
 
 
-def test_who_trusts_another_ca_does_not_take_it_for_a_server(encrypted):
+def test_certificate_is_not_trusted_by_system_cas(tls_instance):
     with pytest.raises(ssl.SSLCertVerificationError):
-        # those that come with this machine
-        handshake(encrypted, encrypted.port, ca=ssl.get_default_verify_paths().openssl_cafile)
+        handshake(tls_instance, tls_instance.port, ca=ssl.get_default_verify_paths().openssl_cafile)
 
 
-def test_nobody_is_served_in_plain_text(encrypted):
-    for port in {int(encrypted.vars["redis_port"]), encrypted.port}:
+def test_rejects_plain_text_connections(tls_instance):
+    for port in {int(tls_instance.vars["redis_port"]), tls_instance.port}:
         reply = b""
-        with contextlib.suppress(OSError), socket.create_connection((encrypted.address, port), timeout=2) as link:
-            link.sendall(b"PING\r\n")
-            reply = link.recv(100)
-        # who speaks it says so also where he lets nobody in
+        with (
+            contextlib.suppress(OSError),
+            socket.create_connection((tls_instance.address, port), timeout=2) as connection,
+        ):
+            connection.sendall(b"PING\r\n")
+            reply = connection.recv(100)
+        # A plain text listener would reply, at least with an authentication error.
         assert not reply.startswith((b"+", b"-")), reply
 
 
 @pytest.mark.filterwarnings("ignore:ssl.TLSVersion:DeprecationWarning")
-def test_older_versions_of_tls_are_refused(encrypted):
+def test_rejects_tls_1_1(tls_instance):
     old = ssl.TLSVersion.TLSv1_1
-    # it is the server that refuses: at this level a client would speak it
+    # Security level 0 lets the client offer TLS 1.1, so the rejection comes from the server.
     with pytest.raises(ssl.SSLError, match="alert protocol version"):
-        handshake(encrypted, encrypted.port, ciphers="DEFAULT@SECLEVEL=0", minimum_version=old, maximum_version=old)
+        handshake(
+            tls_instance, tls_instance.port, ciphers="DEFAULT@SECLEVEL=0", minimum_version=old, maximum_version=old
+        )
 
 
-def test_nobody_joins_the_bus_of_a_cluster_without_a_certificate(encrypted):
-    if encrypted.vars["redis_mode"] != "cluster":
-        pytest.skip("it is no node of a cluster")
-    # from its own machine, which no firewall keeps out
-    tunnel = doors.Tunnel(encrypted, encrypted.address, encrypted.ports()[1])
+def test_cluster_bus_requires_client_certificate(tls_instance):
+    if tls_instance.vars["redis_mode"] != "cluster":
+        pytest.skip("the instance is not a cluster node")
+    # Connect from the node's own machine, which the firewall allows.
+    tunnel = doors.Tunnel(tls_instance, tls_instance.address, tls_instance.ports()[1])
     with contextlib.closing(tunnel), pytest.raises(ssl.SSLError, match="certificate required"):
-        handshake(encrypted, tunnel.port, at="127.0.0.1", shows=False)
+        handshake(tls_instance, tunnel.port, address="127.0.0.1", present_certificate=False)
 
 
-def test_its_key_is_its_own(encrypted):
-    folder = f"/etc/ssl/cistern-redis/{encrypted.vars['redis_deployment']}"
-    shown = encrypted.run(f"stat --format '%n %U %a' {folder}/*.key").splitlines()
-    found = {name.rpartition("/")[2]: (user, mode) for name, user, mode in map(str.split, shown)}
-    # what programs show to servers belongs to those who start them
-    own = {name: each for name, each in found.items() if name not in ("client.key", "application.key")}
-    assert {*own.values()} == {("redis", "600")} and {mode for _user, mode in found.values()} == {"600"}
+def test_private_keys_have_expected_owners_and_modes(tls_instance):
+    folder = f"/etc/ssl/cistern-redis/{tls_instance.vars['redis_deployment']}"
+    lines = tls_instance.run(f"stat --format '%n %U %a' {folder}/*.key").splitlines()
+    found = {name.rpartition("/")[2]: (user, mode) for name, user, mode in map(str.split, lines)}
+    # Client keys belong to the users that run the clients.
+    server_keys = {name: each for name, each in found.items() if name not in ("client.key", "application.key")}
+    assert {*server_keys.values()} == {("redis", "600")} and {mode for _user, mode in found.values()} == {"600"}

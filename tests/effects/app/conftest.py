@@ -1,4 +1,4 @@
-"""The hosts of the application, and where they answer."""
+"""The hosts and URLs of the example application."""
 
 import instances
 import pytest
@@ -7,7 +7,7 @@ from inventory import host_vars_of, ssh
 
 @pytest.fixture(scope="session")
 def hosts(inventory):
-    """Return {name: a connection as root}."""
+    """Return {name: testinfra host that runs commands as root}."""
     found = host_vars_of(inventory, "app", "app_example", ["app_"])
     return {name: ssh(host_vars, host_vars["ansible_host"]) for name, host_vars in found.items()}
 
@@ -19,6 +19,6 @@ def urls(inventory):
 
 
 @pytest.fixture
-def primary(everyone):
-    [found] = instances.primaries(everyone)
+def primary(all_instances):
+    [found] = instances.primaries(all_instances)
     return found

@@ -1,4 +1,4 @@
-"""What the guide lets its reader try, on what the playbooks have made, and who may read what of it."""
+"""The checks from the setup guide, file permissions and conflict detection for the example application."""
 
 import os
 import subprocess
@@ -10,22 +10,22 @@ from chatting import Chatting
 from messages import Message
 
 
-def test_the_page_in_a_browser(urls):
-    """The test of the example itself, whose browser is on this machine."""
+def test_chat_page_works_in_a_browser(urls):
+    """Run the example's own browser test from the controller against the deployed application."""
     command = [instances.ROOT / "examples/chat/tests/run", "tests/test_page.py"]
     done = subprocess.run(command, env={**os.environ, "CHAT_URL": urls[0]}, capture_output=True, text=True, check=False)
     assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
 
 
-def test_the_endpoints_and_the_server(urls, primary):
+def test_endpoints_use_the_cache_and_require_authentication(urls, primary):
     without_password = primary.host.run("redis-cli ping")
     assert "NOAUTH" in without_password.stdout + without_password.stderr
     assert primary.redis().ping()
-    with Chatting(urls) as people:
-        people.go_on()
-        [someone, other] = people.pairs[0].users
+    with Chatting(urls) as chat:
+        chat.wait_for_reads()
+        [user, other] = chat.pairs[0].users
         for url in urls:
-            with httpx.Client(base_url=url, headers=someone.headers, timeout=20) as client:
+            with httpx.Client(base_url=url, headers=user.headers, timeout=20) as client:
                 assert client.get("/health").json() == {"status": "ok", "database": "ok", "cache": "ok"}
                 stats = client.get("/cache/stats").json()
                 assert stats["primary"] == [f"{primary.address}:{primary.port}"] and stats["hit_rate"] > 0
@@ -34,16 +34,18 @@ def test_the_endpoints_and_the_server(urls, primary):
                     assert client.get(path).status_code == 200
                     assert "cache" in client.get(path).headers["server-timing"]
                 assert [each["user_id"] for each in client.get("/conversations").json()] == [other.id]
-                # what a stranger asks for
+                # Unauthorized requests are rejected.
                 assert client.get(f"/conversations/{other.id}/{other.id + 9**9}/messages").status_code == 403
                 assert httpx.get(f"{url}/conversations").status_code == 401
     with primary.redis().monitor() as commands:
-        httpx.get(f"{urls[0]}/unread-count", headers=someone.headers)
-        assert any(f"unread_count:{someone.id}" in each["command"] for each in commands.listen())
+        httpx.get(f"{urls[0]}/unread-count", headers=user.headers)
+        assert any(f"unread_count:{user.id}" in each["command"] for each in commands.listen())
 
 
-def test_its_files_are_read_by_itself_alone(hosts, everyone):
-    secrets = [each.vars[name] for each in everyone.values() for name in ("redis_password", "redis_sentinel_password")]
+def test_secrets_are_private_and_service_is_sandboxed(hosts, all_instances):
+    secrets = [
+        each.vars[name] for each in all_instances.values() for name in ("redis_password", "redis_sentinel_password")
+    ]
     for host in hosts.values():
         for path in ("/srv/app/.env", "/srv/app/cache-policy.json"):
             assert host.run(f"runuser -u chat -- cat {path}").stdout
@@ -51,14 +53,14 @@ def test_its_files_are_read_by_itself_alone(hosts, everyone):
         assert host.check_output("ps -o user= -p $(systemctl show --property MainPID --value chat)").strip() == "chat"
         seen = host.check_output("ps -ewwo args; journalctl --no-pager --unit chat; cat /etc/systemd/system/chat.*")
         assert [secret for secret in (*secrets, "#4", "#3") if secret in seen] == []
-        # it may not write where its code is, nor do what its unit does not need
+        # The service cannot modify its code, and its unit is hardened.
         assert host.run("runuser -u chat -- touch /opt/chat/x").rc != 0
         level = host.run("systemd-analyze security chat.service").stdout.split("chat.service:")[1].split()[0]
         assert float(level) < 2
 
 
-def test_a_service_of_somebody_else_stays(playbook, hosts):
-    """One of the same name: the run ends before it has changed anything."""
+def test_refuses_to_replace_an_unrelated_service(playbook, hosts):
+    """A unit with the same name fails the run before any change."""
     host, unit = next(iter(hosts.values())), "/etc/systemd/system/chat.service"
     host.run(f"mv {unit} /root; printf '[Service]\\nExecStart=/usr/bin/nc -l 9\\n' > {unit}")
     try:
@@ -69,7 +71,7 @@ def test_a_service_of_somebody_else_stays(playbook, hosts):
     assert run.changed == 0
 
 
-def test_tables_of_another_role_are_no_tables_of_the_chat(playbook, inventory):
+def test_refuses_tables_owned_by_another_role(playbook, inventory):
     coordinator = nodes.coordinator_of(nodes.read(inventory))
     owner = coordinator.value("SELECT tableowner FROM pg_tables WHERE tablename = 'messages'")
     coordinator.execute("ALTER TABLE messages OWNER TO postgres")

@@ -13,9 +13,9 @@ def store(inventory):
 
 
 @pytest.fixture(scope="session")
-def cache(everyone, store):
+def cache(all_instances, store):
     """The units that back up over SFTP."""
-    units = backups.Backups(everyone["cache1"], store)
+    units = backups.Backups(all_instances["cache1"], store)
     keys = f"{units.repository.rpartition(':')[2]}/keys"
     name, content = weaken_key(faults.inside(store, f"cat {keys}/*"), units.instance.vars["redis_backup"]["password"])
     faults.inside(store, f"rm {keys}/* && printf %s '{content}' > {keys}/{name}")
@@ -23,9 +23,9 @@ def cache(everyone, store):
 
 
 @pytest.fixture(scope="session")
-def sessions(everyone, store):
+def sessions(all_instances, store):
     """The units that back up to S3."""
-    return backups.Backups(everyone["sessions1"], store)
+    return backups.Backups(all_instances["sessions1"], store)
 
 
 @pytest.fixture(autouse=True)

@@ -74,8 +74,8 @@ def test_cleanup_unit_runs_after_killed_backup(cache, killable):
         fill_random(cache.instance.redis(), 500)
         cache.start_and_kill(program, pattern)
         wait_for(lambda: cache.result("take") == "signal")
-        wait_for(lambda: cache.left() == [], 60)
-        cache.idle()
+        wait_for(lambda: cache.leftovers() == [], 60)
+        cache.wait_until_idle()
 
 
 def test_next_backup_cleans_up_after_power_loss(cache, store, killable):
@@ -87,10 +87,10 @@ def test_next_backup_cleans_up_after_power_loss(cache, store, killable):
         faults.inside(store, f'timeout 120 sh -c "{freeze}"')
         cache.sh(f"systemctl kill --signal=KILL {cache.unit}@take")
         faults.inside(store, "pkill -KILL -u vault sshd")
-        cache.idle()
-        assert "copy" in cache.left() and cache.in_store("locks")
+        cache.wait_until_idle()
+        assert "copy" in cache.leftovers() and cache.list_repository_files("locks")
     assert cache.run("take")["took"]
-    assert cache.left() == []
+    assert cache.leftovers() == []
 
 
 @contextlib.contextmanager
@@ -136,13 +136,13 @@ def test_reports_storage_fault_and_recovers(cache, store, fault, error, reachabl
     with fault(store):
         assert cache.run("take", fails=True)["text"] == error
         assert read_metrics(cache, "run_success", "repository_reachable", "keys") == [0, reachable, keys]
-        cache.idle()
+        cache.wait_until_idle()
     if fault is ssh_stopped:
         cache.run("verify")
         assert read_metrics(cache, "verify_success", "repository_reachable") == [1, 1]
     assert cache.run("take")["took"]
     assert read_metrics(cache, "run_success", "repository_reachable", "keys") == [1, 1, 600]
-    assert cache.left() == []
+    assert cache.leftovers() == []
 
 
 def test_refuses_to_fill_local_disk(cache):
@@ -151,7 +151,7 @@ def test_refuses_to_fill_local_disk(cache):
     with faults.small_disk(cache.instance, cache.state, "200m"):
         assert cache.run("take", fails=True)["text"] == Message("BACKUP_NO_SPACE", f"{cache.state}/copy")
         assert client.info("stats")["sync_full"] == syncs
-        cache.idle()
+        cache.wait_until_idle()
 
 
 def test_does_not_recreate_lost_repository(cache, store):

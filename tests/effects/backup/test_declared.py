@@ -75,7 +75,7 @@ def test_rejects_wrong_repository_password(cache, playbook, tmp_path):
 
 def test_disabling_backups_removes_units_and_keeps_repository(cache, sessions, playbook):
     cache.run("now")
-    snapshots, keys = cache.snapshots(), cache.in_store("keys")
+    snapshots, keys = cache.snapshots(), cache.list_repository_files("keys")
     disabled = {"redis_backup": {}}
     playbook.run(disabled)
     files = "/etc/cistern/redis-backup* /etc/systemd/system/*redis-backup* /etc/systemd/system/*/*redis-backup*"
@@ -89,4 +89,4 @@ def test_disabling_backups_removes_units_and_keeps_repository(cache, sessions, p
     playbook.run()
     assert cache.run("take")["took"]
     assert set(snapshots) & set(cache.snapshots())
-    assert cache.in_store("keys") == keys
+    assert cache.list_repository_files("keys") == keys

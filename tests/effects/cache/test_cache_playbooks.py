@@ -9,8 +9,8 @@ EVENT = {"event": "message_sent", "user1": 7, "user2": 42}
 STALE_KEY = "unread_count:42"
 
 
-def test_invalidation_affects_only_the_named_deployment(cache, everyone, playbook):
-    (primary, replica), media = cache, everyone["media1"]
+def test_invalidation_affects_only_the_named_deployment(cache, all_instances, playbook):
+    (primary, replica), media = cache, all_instances["media1"]
     # media1 listens on loopback only.
     for deployment, target, other in (("media", media, primary), ("cache", primary, media)):
         for instance in (target, other):
@@ -54,8 +54,8 @@ def test_report_scans_the_replica(cache, playbook, tmp_path):
     assert set(report["instances"]) == {"cache1", "cache2"}
 
 
-def test_report_covers_every_database_on_redis_8(everyone, playbook, tmp_path):
-    server = everyone["media1"]
+def test_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_path):
+    server = all_instances["media1"]
     assert server.redis().info("server")["redis_version"].startswith("8.")
     server.redis().mset({f"message:{number}": "x" for number in range(100)} | {"message:0": "x" * 1000})
     server.redis(db=3).set("user_profile:1", "x", ex=1800)

@@ -35,9 +35,9 @@ END
 
 
 @pytest.fixture(scope="module")
-def variables(everyone, tmp_path_factory):
+def variables(all_instances, tmp_path_factory):
     """Extra variables that warm key families from PostgreSQL and from a file."""
-    database = everyone["cache2"]
+    database = all_instances["cache2"]
     database.run(SET_UP_DATABASE)
     path = tmp_path_factory.mktemp("warm") / "messages.jsonl"
     path.write_text("".join(json.dumps({"message_id": number, "value": "x"}) + "\n" for number in range(ROWS)))
@@ -56,7 +56,7 @@ def variables(everyone, tmp_path_factory):
 
 
 @pytest.fixture(scope="module", autouse=True)
-def installed_services(playbook, everyone, variables, tmp_path_factory):
+def installed_services(playbook, all_instances, variables, tmp_path_factory):
     """Install the services and verify idempotence. After the tests, verify their removal."""
 
     def as_group_variables(values):
@@ -70,7 +70,7 @@ def installed_services(playbook, everyone, variables, tmp_path_factory):
     playbook.run(options=options, name="cache")
     assert playbook.run(options=options, name="cache").changed == 0
     yield
-    hosts = everyone["cache1"], everyone["cache2"]
+    hosts = all_instances["cache1"], all_instances["cache2"]
     manual_only = {"message": {"warm": {"file": variables["cache_families"]["message"]["warm"]["file"]}}}
     playbook.run(options=[*LIMIT, *as_group_variables({"cache_families": manual_only})], name="cache")
     for host in hosts:

@@ -25,7 +25,7 @@ def converge_after_failure(request, playbook, cluster):
 def joined(inventory):
     """The nodes by name, with the spare worker."""
     found = nodes.read([inventory, states.JOINED[1]])
-    assert all("lab_network" in node.vars for node in found.values()), "these tests break hosts: on a lab only"
+    assert all("lab_network" in node.vars for node in found.values()), "these tests are destructive: use lab hosts"
     return found
 
 
@@ -52,14 +52,14 @@ def spare(joined):
 
 @pytest.fixture(scope="session")
 def application(inventory):
-    """The host of the application, which has the .env."""
+    """The application host, which has the .env file."""
     host_vars = host_vars_of(inventory, "app", "citus", ("app_",))["repository"]
     return ssh(host_vars, host_vars["ansible_host"])
 
 
 @pytest.fixture
 def tables(playbook, coordinator):
-    """The application's tables, distributed as the inventory says, and conversations to write into."""
+    """Create and distribute the application's tables, and add the conversations that the workload needs."""
     if chat_tables.distributed(coordinator) != set(coordinator.vars["citus_tables"]):
         chat_tables.migrate(coordinator)
         playbook.run()

@@ -17,15 +17,15 @@ VERBOSE = ["-vvv", "--diff"]
 TIMEOUT_SECONDS = 180
 
 
-def assert_unchanged(playbook, more=None, options=(), name=None):
-    run = playbook.run(more, options, name=name)
+def assert_unchanged(playbook, extra_vars=None, options=(), name=None):
+    run = playbook.run(extra_vars, options, name=name)
     assert run.changed == 0, run.output
 
 
-def check_and_run(playbook, more=None, options=(), name=None):
+def check_and_run(playbook, extra_vars=None, options=(), name=None):
     """Run a playbook, assert that check mode predicted its steps, and return the run."""
-    check = playbook.check(more, options, name)
-    run = playbook.run(more, options, name=name)
+    check = playbook.check(extra_vars, options, name)
+    run = playbook.run(extra_vars, options, name=name)
     assert _comparable_steps(check) == _comparable_steps(run), run.output
     return run
 

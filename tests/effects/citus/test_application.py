@@ -1,13 +1,13 @@
-"""What the .env says of the database is enough for a client, from its own host."""
+"""The database settings in the application's .env file are sufficient to connect."""
 
 import psycopg
 import states
 
 
-def test_the_application_finds_its_database(playbook, coordinator, application, tmp_path):
+def test_application_connects_with_database_url(playbook, coordinator, application, tmp_path):
     run = playbook.run(name="app_env", options=["-vvv", "--diff"])
     assert run.changed == 1 and playbook.run(name="app_env").changed == 0
-    # as it is, and as it stands in the URL
+    # Check the password both verbatim and URL-encoded.
     assert not any(part in run.output for part in ("throw-away#1", "throw-away%231"))
     assert application.check_output("stat --format '%a %U:%G' /srv/app/.env /srv/app/citus-ca.crt").split("\n") == [
         "600 ops:ops",

@@ -26,9 +26,9 @@ def create_external_ca(directory, nodes):
     (directory / "ca.key").unlink()
     for node in nodes:
         until = 90 * 24 * certificates.HOUR
-        made = authority.certificate_for(directory.parent / node.name, node.name, until=until, address=node.address)
-        shutil.copy(made["sslcert"], directory / f"issued/{node.name}.crt")
-        shutil.copy(made["sslkey"], directory / f"issued/{node.name}.key")
+        pair = authority.certificate_for(directory.parent / node.name, node.name, until=until, address=node.address)
+        shutil.copy(pair["sslcert"], directory / f"issued/{node.name}.crt")
+        shutil.copy(pair["sslkey"], directory / f"issued/{node.name}.key")
     return directory
 
 

@@ -1,4 +1,4 @@
-"""A cluster with data in it, its backups, and the machine that keeps them."""
+"""A Citus cluster with data, its backup units and the object store."""
 
 import chat_tables
 import citus_backups
@@ -10,7 +10,7 @@ import pytest
 @pytest.fixture(scope="session")
 def cluster(inventory):
     found = nodes.read(inventory)
-    assert all("lab_network" in node.vars for node in found.values()), "these tests break hosts: on a lab only"
+    assert all("lab_network" in node.vars for node in found.values()), "these tests are destructive: use lab hosts"
     return found
 
 
@@ -38,7 +38,7 @@ def store(inventory, coordinator):
 
 @pytest.fixture(autouse=True)
 def restore_after_failure(request, playbook):
-    """A test sets back what it changes. Only after one that fails a run has to do so."""
+    """Tests undo their own changes, so restore the latest backup only after a failure."""
     yield
     if getattr(request.node, "failed", False):
         playbook.run({"citus_restore": "chat", "citus_restore_to": "latest"}, name="citus_restore")
@@ -46,7 +46,7 @@ def restore_after_failure(request, playbook):
 
 @pytest.fixture(scope="session")
 def tables(playbook, coordinator):
-    """The application's tables, distributed, and conversations to write into."""
+    """Create and distribute the application's tables, and add the conversations that the workload needs."""
     chat_tables.migrate(coordinator)
     playbook.run(options=["--tags", "citus_tables"])
     with coordinator.connect() as connection:
@@ -55,7 +55,7 @@ def tables(playbook, coordinator):
 
 @pytest.fixture(scope="session")
 def base_backups(tables, coordinator, backups):
-    """A full backup of each node, with rows in it."""
+    """Insert rows and take a full backup of each node."""
     with coordinator.connect() as connection:
         connection.execute(
             "INSERT INTO messages (conversation_id, sender_id, body) SELECT n % 64 + 1, n, md5(n::text)"

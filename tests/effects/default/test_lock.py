@@ -10,8 +10,8 @@ from waiting import wait_for
 LOCK = "/run/cistern/locks/redis-cache"
 
 
-def test_locked_deployment_is_not_changed(everyone, playbook):
-    [instance] = everyone.values()
+def test_locked_deployment_is_not_changed(all_instances, playbook):
+    [instance] = all_instances.values()
     # The run that provisioned the host has taken and released the lock.
     wait_for(lambda: instance.host.check_output("ls %s", LOCK) == "")
     now = float(instance.host.check_output("python3 -c 'import time; print(time.monotonic())'"))

@@ -1,4 +1,4 @@
-"""The machines of the scenario, and who is told of an alert: a server on this machine, where the receiver is said."""
+"""The machines of the monitoring scenario, and a webhook receiver for alerts that runs on the controller."""
 
 import functools
 import http.server
@@ -17,22 +17,22 @@ from waiting import wait_for
 
 
 @pytest.fixture(scope="session")
-def machines(inventory, everyone):
+def machines(inventory, all_instances):
     return monitoring.read(inventory)
 
 
 @pytest.fixture(scope="session")
-def watch(machines):
-    [found] = [machine for machine in machines.values() if machine.watches]
+def prometheus_host(machines):
+    [found] = [machine for machine in machines.values() if machine.runs_prometheus]
     return found
 
 
 @pytest.fixture(scope="module")
-def secrets(machines, watch):
+def secrets(machines, prometheus_host):
     """Return the secrets of each machine."""
-    [config] = watch.vars["monitoring_receivers"][0]["webhook_configs"]
+    [config] = prometheus_host.vars["monitoring_receivers"][0]["webhook_configs"]
     found = {name: {} for name in machines}
-    found[watch.name]["receiver"] = config["http_config"]["authorization"]["credentials"]
+    found[prometheus_host.name]["receiver"] = config["http_config"]["authorization"]["credentials"]
     for name, machine in machines.items():
         if "redis" in machine.groups:
             found[name]["exporter"] = machine.run("cat /etc/cistern/cistern-exporter.password").strip()
@@ -48,12 +48,12 @@ def coordinator(inventory):
 
 
 @pytest.fixture
-def primary(everyone):
+def primary(all_instances):
     """The primary, once both replicas are connected."""
 
     def find_primary():
-        links = [each.redis().info("replication").get("master_link_status") for each in everyone.values()]
-        return links.count("up") == len(links) - 1 and instances.primaries(everyone)
+        links = [each.redis().info("replication").get("master_link_status") for each in all_instances.values()]
+        return links.count("up") == len(links) - 1 and instances.primaries(all_instances)
 
     [found] = wait_for(find_primary, 120)
     return found
@@ -67,15 +67,17 @@ def app_env(playbook):
 
 
 @pytest.fixture(scope="session")
-def wait_for_targets(machines, watch):
+def wait_for_targets(machines, prometheus_host):
     """A function that waits until Prometheus scrapes every target and every server responds to its exporter."""
 
     def wait():
         deadline = time.monotonic() + 180
         while True:
             try:
-                assert watch.targets() == dict.fromkeys(monitoring.wanted_targets(machines, watch), "up")
-                assert watch.query("redis_up != 1 or pg_up != 1") == []
+                assert prometheus_host.targets() == dict.fromkeys(
+                    monitoring.wanted_targets(machines, prometheus_host), "up"
+                )
+                assert prometheus_host.query("redis_up != 1 or pg_up != 1") == []
                 return
             except (RuntimeError, AssertionError):  # SSH or Prometheus may still be starting.
                 if time.monotonic() > deadline:
@@ -98,53 +100,53 @@ def country_count(inventory, coordinator):
 
 
 @pytest.fixture(scope="session")
-def ensure_redis_backups(everyone):
+def ensure_redis_backups(all_instances):
     """A function that creates a manual and a scheduled backup and verifies them, once per session."""
     command = "for job in now take verify; do systemctl start cistern-redis-backup-redis@$job || exit 1; done"
 
     @functools.cache
     def back_up():
         with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda instance: instance.run(command), everyone.values()))
+            list(pool.map(lambda instance: instance.run(command), all_instances.values()))
 
     return back_up
 
 
 class Receiver:
-    """Keeps what Alertmanager tells: (when, status, labels) of each alert."""
+    """A webhook server that records each alert from Alertmanager as (monotonic time, status, labels)."""
 
     def __init__(self, url, secret):
-        told, place = [], urlsplit(url)
+        alerts, parsed_url = [], urlsplit(url)
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_POST(self):
                 posted = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-                if self.path == place.path and self.headers["Authorization"] == f"Bearer {secret}":
-                    told.extend((time.monotonic(), each["status"], each["labels"]) for each in posted["alerts"])
+                if self.path == parsed_url.path and self.headers["Authorization"] == f"Bearer {secret}":
+                    alerts.extend((time.monotonic(), each["status"], each["labels"]) for each in posted["alerts"])
                 self.send_response(200)
                 self.end_headers()
 
             def log_message(self, *_words):
                 pass
 
-        self.told = told
-        self.server = http.server.ThreadingHTTPServer((place.hostname, place.port), Handler)
+        self.alerts = alerts
+        self.server = http.server.ThreadingHTTPServer((parsed_url.hostname, parsed_url.port), Handler)
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
     def wait(self, status, seconds, since=0, **labels):
-        """Wait until it was told of an alert with these labels, after a moment. Returns all labels of it."""
-        until = time.monotonic() + seconds
-        while time.monotonic() < until:
-            for at, told, found in list(self.told):
-                if at >= since and told == status and labels.items() <= found.items():
-                    return found
+        """Wait for an alert with this status and these labels, received at or after `since`. Return all its labels."""
+        deadline = time.monotonic() + seconds
+        while time.monotonic() < deadline:
+            for received_at, alert_status, alert_labels in list(self.alerts):
+                if received_at >= since and alert_status == status and labels.items() <= alert_labels.items():
+                    return alert_labels
             time.sleep(0.2)
-        raise AssertionError(f"not told within {seconds} s: {status} {labels}; told: {self.told}")
+        raise AssertionError(f"no {status} alert with {labels} within {seconds} s; received: {self.alerts}")
 
 
 @pytest.fixture(scope="session")
-def receiver(watch):
-    [config] = watch.vars["monitoring_receivers"][0]["webhook_configs"]
+def receiver(prometheus_host):
+    [config] = prometheus_host.vars["monitoring_receivers"][0]["webhook_configs"]
     found = Receiver(config["url"], config["http_config"]["authorization"]["credentials"])
     yield found
     found.server.shutdown()

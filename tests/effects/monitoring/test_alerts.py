@@ -32,14 +32,14 @@ def test_warms_cache_from_citus(playbook, primary, country_count):
 
 
 def test_primary_failure_sends_alerts_and_warms_new_primary(
-    everyone, primary, watch, receiver, wait_for_targets, country_count
+    all_instances, primary, prometheus_host, receiver, wait_for_targets, country_count
 ):
     wait_for_targets()
-    replicas = {name: each for name, each in everyone.items() if each is not primary}
+    replicas = {name: each for name, each in all_instances.items() if each is not primary}
     primary.redis().flushall()
     wait_for(lambda: not any(map(count_countries, replicas.values())), 60)
     load = Load(
-        [(each.address, each.sentinel_port) for each in everyone.values()],
+        [(each.address, each.sentinel_port) for each in all_instances.values()],
         "cache",
         password=primary.vars["redis_password"],
         sentinel_password=primary.vars["redis_sentinel_password"],
@@ -60,11 +60,11 @@ def test_primary_failure_sends_alerts_and_warms_new_primary(
     assert down["environment"] == "monitoring" and down["severity"] == "warning"
     wait_for(lambda: count_countries(primary) == country_count, 90)
     wait_for(lambda: promoted.redis().set("written-after-recovery", 1, ex=60), 60)
-    assert watch.query("sum(deployment:redis_commands:rate5m{deployment='cache'}) > 1")
+    assert prometheus_host.query("sum(deployment:redis_commands:rate5m{deployment='cache'}) > 1")
     wait_for_targets()
 
 
-def test_exports_unpatched_vulnerability(machines, watch):
+def test_exports_unpatched_vulnerability(machines, prometheus_host):
     """Removing the CVE from the changelog simulates an unpatched package. tests/alerts covers the alert."""
     machine = machines["redis1"]
     logs, cve = "/usr/share/doc/redis-*/changelog.Debian.gz", "CVE-2026-81934"
@@ -73,7 +73,7 @@ def test_exports_unpatched_vulnerability(machines, watch):
     machine.run(f"for log in {logs}; do mv $log $log.own; zcat $log.own | sed 's/{cve}//' | gzip > $log; done")
     try:
         machine.run("systemctl start cistern-certificates")
-        wait_for(lambda: watch.query(query), 60)
+        wait_for(lambda: prometheus_host.query(query), 60)
     finally:
         machine.run(f"for log in {logs}; do mv $log.own $log; done; systemctl start cistern-certificates")
-    wait_for(lambda: bool(watch.query(query)) != is_patched, 60)
+    wait_for(lambda: bool(prometheus_host.query(query)) != is_patched, 60)

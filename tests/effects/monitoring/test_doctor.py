@@ -19,8 +19,8 @@ CLOCK_HOOK = "/usr/lib/python3/dist-packages/zz-clock.pth"
 
 
 @pytest.fixture(scope="module", autouse=True)
-def clear_earlier_faults(everyone):
-    for instance in everyone.values():
+def clear_earlier_faults(all_instances):
+    for instance in all_instances.values():
         instance.run("systemctl reset-failed")
         # Data from earlier tests would not fit on the small disk.
         if instance.role() == "master":
@@ -29,8 +29,8 @@ def clear_earlier_faults(everyone):
 
 
 @pytest.fixture
-def replicas(everyone, primary):
-    return [each for each in everyone.values() if each is not primary]
+def replicas(all_instances, primary):
+    return [each for each in all_instances.values() if each is not primary]
 
 
 @pytest.fixture
@@ -65,14 +65,14 @@ def read_state(hosts, app_env):
     return {each.name: each.host.run(command).stdout for each in hosts}
 
 
-def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, everyone, watch, app_env):
-    hosts = [*everyone.values(), watch]
+def test_healthy_deployment_has_no_problems_and_is_not_changed(diagnose, all_instances, prometheus_host, app_env):
+    hosts = [*all_instances.values(), prometheus_host]
     before = read_state(hosts, app_env)
     found = diagnose()
     assert found.code == 0 and found.critical == set(), found.output
     # Whether the distribution's packages are patched is outside the collection's control.
     assert {name for name, _host in found.of("warning")} <= {"redis-holes"}, found.output
-    assert found.document["hosts"][watch.name] == "told"
+    assert found.document["hosts"][prometheus_host.name] == "told"
     checked = diagnose(["--check"], doctor_strict=True)
     assert checked.code == (2 if found.of("warning") else 0)
     assert checked.document["findings"] == found.document["findings"]
@@ -96,14 +96,14 @@ def test_clock_skew_and_pending_restart_fail_only_in_strict_mode(diagnose, repli
 
 
 def test_reports_stopped_server_and_bad_files_with_working_fixes(
-    diagnose, replicas, coordinator, watch, app_env, cleanup
+    diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
 ):
     stopped, misconfigured = replicas
     stopped.run("systemctl stop redis-server")
     cleanup.callback(stopped.run, "systemctl start redis-server")
     break_config_file(cleanup, misconfigured)
-    preserve_file(cleanup, watch, app_env)
-    watch.run(f"sed -i 's/^REDIS_PASSWORD=.*/REDIS_PASSWORD={WRONG_PASSWORD}/' {app_env}")
+    preserve_file(cleanup, prometheus_host, app_env)
+    prometheus_host.run(f"sed -i 's/^REDIS_PASSWORD=.*/REDIS_PASSWORD={WRONG_PASSWORD}/' {app_env}")
     certificate, key = (coordinator.value(f"SELECT current_setting('ssl_{each}_file')") for each in ("cert", "key"))
     with contextlib.ExitStack() as restore:
         reload = f"systemctl reload {coordinator.unit}"
@@ -111,21 +111,23 @@ def test_reports_stopped_server_and_bad_files_with_working_fixes(
         preserve_file(restore, coordinator, certificate)
         coordinator.run(f"openssl x509 -in /root/original -signkey {key} -days 0 -out {certificate}; {reload}")
         found = diagnose()
-    assert found.code == 2 and {("env-differs", watch.name), ("redis-stopped", stopped.name)} <= found.of("warning")
+    assert found.code == 2 and {("env-differs", prometheus_host.name), ("redis-stopped", stopped.name)} <= found.of(
+        "warning"
+    )
     # With an expired certificate, the coordinator also cannot connect to the nodes.
     assert {finding for finding in found.critical if finding[0] != "citus-node-unreachable"} == {
         ("redis-conf-broken", misconfigured.name),
-        ("env-password-refused", watch.name),
+        ("env-password-refused", prometheus_host.name),
         ("certificate-ended", coordinator.name),
-        ("env-database-certificate", watch.name),
+        ("env-database-certificate", prometheus_host.name),
     }
 
     command = found.mend("redis-stopped", stopped.name)
     assert "redis-server.service" in command and command in found.output
     stopped.run(command)
     assert wait_for(stopped.role, 60) == "slave"
-    subprocess.run(found.mend("env-differs", watch.name), shell=True, cwd=instances.ROOT, check=True)
-    watch.run(f"cmp {app_env} /root/original")
+    subprocess.run(found.mend("env-differs", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
+    prometheus_host.run(f"cmp {app_env} /root/original")
 
 
 def test_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):

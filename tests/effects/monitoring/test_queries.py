@@ -1,4 +1,4 @@
-"""Every query of every rule and panel has an answer while the cache has keys of all families, and is read."""
+"""Every rule and panel query returns data while the cache has keys of all families and serves reads."""
 
 import os
 import subprocess
@@ -20,22 +20,22 @@ KEYS = {
 }
 
 
-def test_every_query_returns_data_under_load(everyone, inventory, primary, coordinator, ensure_redis_backups):
+def test_every_query_returns_data_under_load(all_instances, inventory, primary, coordinator, ensure_redis_backups):
     pipeline = primary.redis().pipeline(transaction=False)
     for pattern, seconds in KEYS.items():
         for number in range(200):
             pipeline.set(pattern.format(number), "x" * 100, ex=seconds)
     pipeline.set("online_users", "1,2", ex=3600).set("of:no:family", 1, ex=60).execute()
-    ended = threading.Event()
-    reader = threading.Thread(target=read, args=[primary.redis(), ended], daemon=True)
+    stop = threading.Event()
+    reader = threading.Thread(target=read, args=[primary.redis(), stop], daemon=True)
     reader.start()
     try:
-        for each in everyone.values():
+        for each in all_instances.values():
             each.run("systemctl start cistern-cache-metrics-redis.service")
         ensure_redis_backups()
         unit = "cistern-citus-backup-citus"
         coordinator.run(f"for verb in full differential point verify; do systemctl start {unit}@$verb || exit 1; done")
-        asked = subprocess.run(
+        result = subprocess.run(
             [
                 sys.executable,
                 "-m",
@@ -51,15 +51,15 @@ def test_every_query_returns_data_under_load(everyone, inventory, primary, coord
             check=False,
         )
     finally:
-        ended.set()
+        stop.set()
         reader.join()
         primary.redis().flushall()
-    assert asked.returncode == 0, asked.stdout
+    assert result.returncode == 0, result.stdout
 
 
-def read(client, ended):
-    """Look keys up, one in ten of which is not there."""
+def read(client, stop):
+    """Read keys until `stop` is set. About one in ten lookups is a miss."""
     number = 0
-    while not ended.wait(0.01):
+    while not stop.wait(0.01):
         number += 1
         client.get(f"user_profile:{number % 220}")

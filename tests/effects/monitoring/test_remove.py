@@ -20,24 +20,24 @@ def read_states(machine, *units):
     return set(zip(words[::2], words[1::2], strict=True))
 
 
-def test_removes_and_reinstalls_prometheus_without_losing_metrics(playbook, watch):
+def test_removes_and_reinstalls_prometheus_without_losing_metrics(playbook, prometheus_host):
     oldest_sample = "min_over_time(timestamp(up{job='prometheus'})[1h:10s])"
-    [(_labels, before)] = watch.query(oldest_sample)
+    [(_labels, before)] = prometheus_host.query(oldest_sample)
     remove(playbook, "watch1")
-    assert read_states(watch, *watch.units) == STOPPED
-    assert watch.run("cd /etc/prometheus; find *.yml rules targets -type f 2> /dev/null || true") == ""
-    assert watch.run("ls /var/lib/prometheus/metrics2")
+    assert read_states(prometheus_host, *prometheus_host.units) == STOPPED
+    assert prometheus_host.run("cd /etc/prometheus; find *.yml rules targets -type f 2> /dev/null || true") == ""
+    assert prometheus_host.run("ls /var/lib/prometheus/metrics2")
     assert remove(playbook, "watch1").changed == 0
 
     # Configuration that was written by hand in the meantime is preserved.
     paths = [f"/etc/prometheus/{name}.yml" for name in ("prometheus", "alertmanager", "rules/custom")]
-    watch.run(f"echo '# custom' | tee {' '.join(paths)}")
+    prometheus_host.run(f"echo '# custom' | tee {' '.join(paths)}")
     run = playbook.run(options=["--limit", "watch1"], name="monitoring")
     assert playbook.run(options=["--limit", "watch1"], name="monitoring").changed == 0
     for path in paths:
         assert Message("FILE_RENAME", [path, f"{path}.before-cistern"]) in run.steps("watch1")
-        assert watch.run(f"cat {path}.before-cistern && rm {path}.before-cistern") == "# custom"
-    [(_labels, after)] = watch.query(oldest_sample)
+        assert prometheus_host.run(f"cat {path}.before-cistern && rm {path}.before-cistern") == "# custom"
+    [(_labels, after)] = prometheus_host.query(oldest_sample)
     assert after <= before
 
 
@@ -73,8 +73,8 @@ def test_removes_only_managed_exporters(playbook, machines):
 
 
 @pytest.mark.usefixtures("primary")
-def test_repairs_exporters_and_their_passwords(playbook, everyone, machines, watch):
-    exposed, rotated, stopped = everyone["redis1"], everyone["redis2"], machines["redis3"]
+def test_repairs_exporters_and_their_passwords(playbook, all_instances, machines, prometheus_host):
+    exposed, rotated, stopped = all_instances["redis1"], all_instances["redis2"], machines["redis3"]
     exposed.run(f"chmod 644 {PASSWORD_FILE}; chown redis {PASSWORD_FILE}")
     old_password = rotated.run(f"cat {PASSWORD_FILE} && rm {PASSWORD_FILE}")
 
@@ -94,5 +94,5 @@ def test_repairs_exporters_and_their_passwords(playbook, everyone, machines, wat
     assert read_states(stopped, *stopped.units) == RUNNING
     # The exporter reads its password only at startup.
     assert run.steps("redis2")[0] == Message("UNIT_RESTART", "prometheus-redis-exporter.service")
-    wait_for(lambda: watch.query("redis_up{instance='redis2'} == 1"), 60)
+    wait_for(lambda: prometheus_host.query("redis_up{instance='redis2'} == 1"), 60)
     assert playbook.run(name="monitoring").changed == 0

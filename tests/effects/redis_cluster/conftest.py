@@ -6,11 +6,11 @@ from cluster_view import ClusterView
 
 
 @pytest.fixture
-def cluster(everyone):
+def cluster(all_instances):
     """A ClusterView of the healthy cluster."""
-    first = everyone["feed1"]
+    first = all_instances["feed1"]
     login = {"password": first.vars["redis_password"], "user": first.user, "ca": first.ca, "shown": first.shown()}
-    view = ClusterView(list(everyone.values()), lambda node: node.direct(seconds=30), **login)
+    view = ClusterView(list(all_instances.values()), lambda node: node.direct(seconds=30), **login)
     view.wait_until_healthy()
     return view
 

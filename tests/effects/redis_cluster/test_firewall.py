@@ -21,16 +21,16 @@ for port in {ports}:
 
 
 @pytest.fixture(scope="module", autouse=True)
-def spread_primaries(playbook, everyone):
+def spread_primaries(playbook, all_instances):
     """A slow reboot causes a failover, which leaves two primaries on one machine until the next run."""
     yield
-    if len({primary.address for primary in instances.primaries(everyone)}) < 3:
+    if len({primary.address for primary in instances.primaries(all_instances)}) < 3:
         playbook.run()
 
 
 @pytest.fixture
-def node(everyone):
-    return everyone["feed1"]
+def node(all_instances):
+    return all_instances["feed1"]
 
 
 def open_ports(client, node, *extra_ports):
@@ -50,32 +50,32 @@ def allow_without_confirming(client, node):
 
 
 @pytest.fixture(scope="module")
-def unconfirmed_node(everyone, spare):
+def unconfirmed_node(all_instances, spare):
     """A node with unconfirmed rules. Earlier tests request it so that its one-minute timer runs in the meantime."""
-    allow_without_confirming(spare, everyone["feed3"])
-    return everyone["feed3"]
+    allow_without_confirming(spare, all_instances["feed3"])
+    return all_instances["feed3"]
 
 
-def test_admits_only_peers_and_allowed_clients(node, everyone, spare):
-    for peer in (node, everyone["feed2"]):
+def test_admits_only_peers_and_allowed_clients(node, all_instances, spare):
+    for peer in (node, all_instances["feed2"]):
         assert open_ports(peer, node, SSH_PORT) == [*node.ports(), SSH_PORT]
     assert node.direct().ping(), "the controller is in firewall_allow"
     assert open_ports(spare, node, SSH_PORT) == [SSH_PORT]
 
 
-def test_restores_modified_rules(playbook, everyone, spare):
+def test_restores_modified_rules(playbook, all_instances, spare):
     changes = {
         "feed1": "nft flush ruleset",
         "feed2": "nft add rule inet cistern peers accept",
         "feed3": "nft delete table inet cistern",
     }
     for name, command in changes.items():
-        faults.inside(everyone[name], command)
+        faults.inside(all_instances[name], command)
     check, run = playbook.check(name="firewall"), playbook.run()
     for name in changes:
         assert check.steps(name) == [Message("UNIT_RELOAD", UNIT)]
         assert Message("UNIT_RELOAD", UNIT) in run.steps(name)
-        assert open_ports(spare, everyone[name]) == []
+        assert open_ports(spare, all_instances[name]) == []
     assert playbook.run(name="firewall").changed == 0
 
 

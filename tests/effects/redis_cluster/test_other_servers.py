@@ -1,4 +1,4 @@
-"""Clusters of servers that no role installs: somebody else started them, and the module makes them a cluster."""
+"""The redis_cluster module also works with servers that the role did not install: Valkey and the newest Redis."""
 
 import json
 import shutil
@@ -14,7 +14,7 @@ from waiting import wait_for
 
 PASSWORD = "a password of somebody else's"
 PORTS = range(7001, 7009)
-# The packaged server would start with a port of its own.
+# Mask the packaged service, which would otherwise start on the default port.
 VALKEY = """
 export DEBIAN_FRONTEND=noninteractive
 systemctl mask --quiet valkey-server
@@ -35,23 +35,23 @@ def valkey(machine, _folder):
 
 
 def newest_redis(machine, folder):
-    """Copy a Redis there that moves slots by itself, which no suite of Debian has."""
+    """Install Redis 8.4 or later from conda-forge. Debian has no version with atomic slot migration."""
     micromamba = shutil.which("micromamba")
     if not micromamba:
-        pytest.skip("micromamba, which installs the newest Redis, is not on this machine")
-    made = [micromamba, "create", "--yes", "--quiet", "--prefix", folder / "redis", "--channel", "conda-forge"]
-    subprocess.run([*made, "redis-server>=8.4"], stdout=subprocess.DEVNULL, check=True)
+        pytest.skip("micromamba is required to install the newest Redis")
+    create = [micromamba, "create", "--yes", "--quiet", "--prefix", folder / "redis", "--channel", "conda-forge"]
+    subprocess.run([*create, "redis-server>=8.4"], stdout=subprocess.DEVNULL, check=True)
     faults.podman("cp", folder / "redis", f"{machine.vars['lab_container']}:/opt/redis")
     return "/opt/redis/bin/redis-server"
 
 
 @pytest.fixture(params=[valkey, newest_redis])
 def nodes(request, spare, tmp_path):
-    """Eight servers, as if they were on four machines."""
+    """Eight servers on one host, labelled as four machines."""
     server = request.param(spare, tmp_path)
     for port in PORTS:
-        words = {"server": server, "address": spare.address, "port": port, "password": PASSWORD}
-        faults.inside(spare, START.format(**words))
+        values = {"server": server, "address": spare.address, "port": port, "password": PASSWORD}
+        faults.inside(spare, START.format(**values))
     yield [
         {
             "host": f"node{port}",
@@ -71,7 +71,7 @@ def nodes(request, spare, tmp_path):
 
 
 def make(inventory, spare, nodes):
-    """Run the module that makes a cluster what is declared; returns whether it had to do something."""
+    """Run the redis_cluster module and return whether it reported a change."""
     options = {"cluster": {"name": "others", "nodes": nodes}, "password": PASSWORD}
     done = subprocess.run(
         [
@@ -88,10 +88,10 @@ def make(inventory, spare, nodes):
     return "CHANGED" in done.stdout
 
 
-def test_a_cluster_of_other_servers_grows_under_load(inventory, spare, nodes):
-    few = [each for each in nodes if each["port"] % 4]
-    assert make(inventory, spare, few)
-    with ClusterLoad([(each["address"], each["port"]) for each in few], PASSWORD, writers=2, rate=60) as load:
+def test_adds_shard_to_unmanaged_servers_without_losing_writes(inventory, spare, nodes):
+    initial_nodes = [each for each in nodes if each["port"] % 4]
+    assert make(inventory, spare, initial_nodes)
+    with ClusterLoad([(each["address"], each["port"]) for each in initial_nodes], PASSWORD, writers=2, rate=60) as load:
         load.wait_steady()
         assert make(inventory, spare, nodes)
         load.wait_steady()

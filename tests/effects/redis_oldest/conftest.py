@@ -1,4 +1,4 @@
-"""The deployment of the oldest Redis, and who is its primary."""
+"""Fixtures for the deployment with the oldest supported Redis version."""
 
 import instances
 import pytest
@@ -6,23 +6,23 @@ from load import Load
 
 
 @pytest.fixture
-def primary(everyone):
-    """Return a function that tells the one primary that there is."""
+def primary(all_instances):
+    """A function that returns the only primary."""
 
     def find():
-        [found] = instances.primaries(everyone)
+        [found] = instances.primaries(all_instances)
         return found
 
     return find
 
 
 @pytest.fixture
-def load(everyone):
-    some = next(iter(everyone.values()))
+def load(all_instances):
+    instance = next(iter(all_instances.values()))
     return Load(
-        [(each.address, each.sentinel_port) for each in everyone.values()],
+        [(each.address, each.sentinel_port) for each in all_instances.values()],
         "cache",
-        password=some.vars["redis_password"],
-        user=some.user,
-        sentinel_password=some.vars["redis_sentinel_password"],
+        password=instance.vars["redis_password"],
+        user=instance.user,
+        sentinel_password=instance.vars["redis_sentinel_password"],
     )

@@ -1,4 +1,4 @@
-"""A controller with the newest ansible-core, on the Python of Debian 13: it does and says what the locked one does."""
+"""The newest ansible-core, on Debian 13's Python, behaves like the version in the lock file."""
 
 import os
 import re
@@ -17,42 +17,42 @@ from messages import Message, messages_in
 from waiting import wait_for
 
 HOST = "newest1"
-# Raised by hand, lest a release of somebody else turns a run red.
+# Pinned so that an upstream release cannot break the tests. Update it manually.
 NEWEST = "ansible-core==2.21.5"
 # The unit tests that depend on ansible-core, and the other packages they need.
 UNIT_TESTS = ("common", "host", "app_env", "redis", "firewall", "doctor")
 TEST_PACKAGES = ("psycopg[binary]", "pytest", "python-dotenv", "redis")
 TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
-# What this machine's pip is told of its index goes for that of the host, but for what names a path of this machine.
+# The pip options to pass on to the host. Values that are local paths are omitted.
 OF_PIP = ("index-url", "extra-index-url", "proxy", "trusted-host", "timeout", "default-timeout")
 OF_THE_NETWORK = ("http_proxy", "https_proxy", "no_proxy")
 
 
 def settings_of_pip():
-    """Return what this machine's pip is told, by the name of the option."""
+    """Return this machine's pip configuration as {option: value}."""
     listed = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True, check=True)
     pairs = [line.split("=", 1) for line in listed.stdout.splitlines() if "=" in line]
     return {name.rsplit(".", 1)[-1]: value.strip("'\"") for name, value in pairs}
 
 
-def environment(told):
-    """Return the variables that make pip on the host reach what it reaches here."""
-    known = {name: value for name in OF_THE_NETWORK for value in [os.environ.get(name)] if value}
+def environment(pip_config):
+    """Return environment variables that give pip on the host the same index and proxy as on this machine."""
+    variables = {name: value for name in OF_THE_NETWORK for value in [os.environ.get(name)] if value}
     for option in OF_PIP:
-        words = [word for word in told.get(option, "").split() if not word.startswith(("file:", "/"))]
+        words = [word for word in pip_config.get(option, "").split() if not word.startswith(("file:", "/"))]
         if words:
-            known[f"PIP_{option.upper().replace('-', '_')}"] = " ".join(words)
-    return {**known, **({"PIP_CERT": "/opt/pip-ca.pem"} if "cert" in told else {})}
+            variables[f"PIP_{option.upper().replace('-', '_')}"] = " ".join(words)
+    return {**variables, **({"PIP_CERT": "/opt/pip-ca.pem"} if "cert" in pip_config else {})}
 
 
 class Controller:
-    """The host: `play` runs a playbook of the copied tree."""
+    """A lab host that acts as the Ansible controller, with a copy of the checkout."""
 
     def __init__(self, container, inventory):
         self.container = container
         self.inventory = inventory
-        self.of_pip = {}
+        self.pip_environment = {}
 
     def run(self, command, **variables):
         options = [word for pair in variables.items() for word in ("--env", "=".join(pair))]
@@ -64,35 +64,41 @@ class Controller:
         subprocess.run([*command, "tar", "--extract", "--directory", "/opt/controller"], input=packed, check=True)
 
     def play(self, name, *options):
-        words = ["/opt/controller/venv/bin/ansible-playbook", f"playbooks/{name}.yml", "-i", self.inventory, *options]
-        return self.run(f"cd /opt/controller && {shlex.join(words)} || true", ANSIBLE_NOCOLOR="1")
+        arguments = [
+            "/opt/controller/venv/bin/ansible-playbook",
+            f"playbooks/{name}.yml",
+            "-i",
+            self.inventory,
+            *options,
+        ]
+        return self.run(f"cd /opt/controller && {shlex.join(arguments)} || true", ANSIBLE_NOCOLOR="1")
 
 
 @pytest.fixture(scope="module")
 def controller(inventory):
     path = Path(inventory).relative_to(instances.ROOT)
     network = yaml.safe_load(Path(inventory).read_text(encoding="utf-8"))["all"]["vars"]["lab_network"]
-    found = Controller(f"cistern-{network}-{HOST}", str(path))
-    found.run("mkdir -p /opt/controller")
-    found.copy([*TREE, *LAB, str(path.parent)])
-    found.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client git")
-    told = settings_of_pip()
-    if "cert" in told:
-        faults.podman("cp", told["cert"], f"{found.container}:/opt/pip-ca.pem")
-    found.run("python3 -m venv /opt/controller/venv")
-    found.of_pip = environment(told)
-    found.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **found.of_pip)
-    return found
+    host = Controller(f"cistern-{network}-{HOST}", str(path))
+    host.run("mkdir -p /opt/controller")
+    host.copy([*TREE, *LAB, str(path.parent)])
+    host.run("apt-get update -q && apt-get install -qy --no-install-recommends python3-venv openssh-client git")
+    pip_config = settings_of_pip()
+    if "cert" in pip_config:
+        faults.podman("cp", pip_config["cert"], f"{host.container}:/opt/pip-ca.pem")
+    host.run("python3 -m venv /opt/controller/venv")
+    host.pip_environment = environment(pip_config)
+    host.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **host.pip_environment)
+    return host
 
 
-def test_it_is_newer_than_the_one_that_is_locked(controller):
+def test_ansible_core_is_newer_than_the_locked_version(controller):
     newest = controller.run("/opt/controller/venv/bin/ansible --version").split("core ")[1].split("]")[0]
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
-def test_corrects_drift(controller, everyone):
+def test_corrects_drift(controller, all_instances):
     """The next test verifies that a second run changes nothing."""
-    client = everyone["redis1"].redis()
+    client = all_instances["redis1"].redis()
     declared = client.config_get("slowlog-max-len")
     client.config_set("slowlog-max-len", 77)
     client.config_rewrite()
@@ -101,11 +107,11 @@ def test_corrects_drift(controller, everyone):
     assert client.config_get("slowlog-max-len") == declared
 
 
-def test_is_idempotent_without_warnings_after_redis_6_failover(controller, everyone, primary):
+def test_is_idempotent_without_warnings_after_redis_6_failover(controller, all_instances, primary):
     old = primary()
     faults.kill(old, stays_down=True)
     try:
-        others = {name: each for name, each in everyone.items() if each is not old}
+        others = {name: each for name, each in all_instances.items() if each is not old}
         [promoted] = wait_for(lambda: instances.primaries(others), 90)
     finally:
         faults.revive(old)
@@ -116,8 +122,8 @@ def test_is_idempotent_without_warnings_after_redis_6_failover(controller, every
     assert primary() is promoted
 
 
-def test_it_tells_where_a_mistake_stands(controller):
-    """The line that a value came from is known to ansible-core alone, and how it says so is its own affair."""
+def test_validation_error_reports_file_and_line(controller):
+    """The origin of a value comes from ansible-core internals, which can change between releases."""
     path = f"{Path(controller.inventory).parent}/wrong.yml"
     controller.run(f"cd /opt/controller && echo 'all: {{vars: {{redis_prot: 1}}}}' > {path}")
     assert Message("VAR_UNKNOWN", "redis_prot", f"{path}:1") in messages_in(controller.play("redis", "-i", path))
@@ -125,7 +131,9 @@ def test_it_tells_where_a_mistake_stands(controller):
 
 
 def test_unit_tests_pass(controller):
-    controller.run(f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.of_pip)
+    controller.run(
+        f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.pip_environment
+    )
     listed = subprocess.run(["git", "ls-files"], cwd=instances.ROOT, capture_output=True, text=True, check=True)
     controller.copy(listed.stdout.splitlines())
     # ansible-core does not include the collection that the certificate code depends on.

@@ -1,4 +1,4 @@
-"""Redis 6.0 on Python 3.9 and systemd 247: what fails, changes and is asked there as on any newer one."""
+"""Configuration changes and operations work with Redis 6.0, Python 3.9 and systemd 247."""
 
 import doctor_look
 import exposure
@@ -8,17 +8,17 @@ from application import Application
 from waiting import wait_for
 
 
-def test_it_is_the_oldest(everyone):
-    for instance in everyone.values():
+def test_hosts_run_the_oldest_supported_versions(all_instances):
+    for instance in all_instances.values():
         assert instance.redis().info("server")["redis_version"].startswith("6.0.")
         assert instance.run("python3 --version").startswith("Python 3.9")
 
 
-def test_the_docs_say_how_open_its_package_leaves_the_unit(everyone):
-    """What this systemd cannot tell without loading it, tests/testinfra takes from there."""
-    instance, unit = next(iter(everyone.values())), "redis-server.service"
-    found = (exposure.loaded_as_packaged(instance.run, unit), exposure.of(instance.run, unit))
-    assert exposure.documented()[exposure.release(instance.run)] == found and found[1] < found[0]
+def test_unit_exposure_matches_the_documentation(all_instances):
+    """tests/testinfra relies on the documented score, because this systemd cannot analyze units offline."""
+    instance, unit = next(iter(all_instances.values())), "redis-server.service"
+    scores = (exposure.loaded_as_packaged(instance.run, unit), exposure.of(instance.run, unit))
+    assert exposure.documented()[exposure.release(instance.run)] == scores and scores[1] < scores[0]
 
 
 @pytest.fixture(scope="module")
@@ -26,40 +26,40 @@ def app_env(playbook):
     playbook.run(name="app_env")
 
 
-def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, everyone, app_env, tmp_path):
+def test_doctor_reports_only_known_vulnerabilities(playbook, inventory, all_instances, app_env, tmp_path):
     """Debian 11 no longer patches its Redis package."""
     found = doctor_look.look(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
-    assert found.of("warning") == {("redis-holes", name) for name in everyone}, found.output
+    assert found.of("warning") == {("redis-holes", name) for name in all_instances}, found.output
 
 
-def test_passwords_and_settings_change_while_it_runs(inventory, everyone, playbook, app_env):
-    pids = {name: each.pid() for name, each in everyone.items()}
+def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):
+    pids = {name: each.pid() for name, each in all_instances.items()}
     changed = {
         "redis_password": "another#1-for-a-while",
         "redis_sentinel_password": "another#2-for-a-while",
         "redis_config": {"maxmemory": "90mb", "slowlog-log-slower-than": 4321},
     }
     try:
-        # a Sentinel of that time takes one password alone: one of them has the new one before the others
-        with Application(everyone["redis1"].host, {}, seconds=4) as application:
+        # Sentinel 6.0 accepts only one password, so the Sentinels temporarily have different ones.
+        with Application(all_instances["redis1"].host, {}, seconds=4) as application:
             rotation = {"redis_rotate": "cache", "redis_rotate_seconds": 5}
             playbook.run({**changed, **rotation}, name="redis_rotate")
         assert application.errors == [] and application.connections > 20
         found = sentinels.read(inventory)
         for sentinel in found.values():
             wait_for(lambda each=sentinel: each.has_quorum("cache", password=changed["redis_sentinel_password"]))
-        for name, instance in everyone.items():
+        for name, instance in all_instances.items():
             client = instance.redis(password=changed["redis_password"], username=instance.user)
             assert client.config_get("maxmemory") == {"maxmemory": str(90 * 1024**2)}
             assert client.config_get("slowlog-log-slower-than") == {"slowlog-log-slower-than": "4321"}
-            assert instance.pid() == pids[name], "it was restarted"
+            assert instance.pid() == pids[name], "the instance was restarted"
         assert playbook.run(changed).changed == 0
     finally:
         playbook.run()
 
 
-def test_a_switchover_loses_nothing(playbook, load, primary):
+def test_switchover_loses_no_writes(playbook, load, primary):
     before = primary()
     with load:
         load.wait_steady()
@@ -69,17 +69,17 @@ def test_a_switchover_loses_nothing(playbook, load, primary):
     assert primary() is not before
 
 
-def test_a_rolling_restart_loses_nothing(everyone, playbook, load):
-    pids = {name: each.pid() for name, each in everyone.items()}
+def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
+    pids = {name: each.pid() for name, each in all_instances.items()}
     with load:
         load.wait_steady()
         playbook.run({"redis_restart": "cache"}, name="redis_restart")
         load.wait_steady()
     assert load.verify() == []
-    assert not [name for name, each in everyone.items() if each.pid() == pids[name]]
+    assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
 
 
-def test_the_cache_is_filled_judged_and_dropped(playbook, primary, tmp_path):
+def test_warms_reports_and_invalidates_cache(playbook, primary, tmp_path):
     primary().redis().flushall()
     assert playbook.run({"cache_warm": "cache"}, name="cache_warm").changed
     assert primary().redis().dbsize() == 3

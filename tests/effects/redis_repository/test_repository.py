@@ -14,13 +14,13 @@ KEYS = 1000
 OLD, NEW = "5:7.0.15-1archive", "5:7.0.16-1archive"
 # Exploitable through a TLS port. molecule/redis_repository/prepare.yml removes it from the old package's changelog.
 CVE = "CVE-2026-81934"
-# An upgrade of everything, from this repository alone: what else a distribution has is another matter.
+# Upgrade all packages, using only the test repository.
 UPGRADE = """
 mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root/sources
 DEBIAN_FRONTEND=noninteractive apt-get -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/root/sources \\
     dist-upgrade -qy
 """
-# What a distribution upgrades and restarts by itself at night, from this repository; no hold keeps it off.
+# Run unattended-upgrades and needrestart against the test repository, with the package holds released.
 NIGHT = """
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 apt-get install -qy --no-install-recommends needrestart unattended-upgrades
@@ -43,8 +43,8 @@ def installed(instance):
     ).splitlines()
 
 
-def snapshot(everyone):
-    return {name: (installed(instance), instance.pid()) for name, instance in everyone.items()}
+def snapshot(all_instances):
+    return {name: (installed(instance), instance.pid()) for name, instance in all_instances.items()}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -55,9 +55,9 @@ def restore_pin(playbook):
 
 
 @pytest.fixture(scope="module")
-def machine(everyone):
+def machine(all_instances):
     """The host of both instances, whose repository now offers a newer version."""
-    host = everyone["pinned"]
+    host = all_instances["pinned"]
     archive.publish(host, "7.0.16")
     host.run("apt-get update -q")
     return host
@@ -90,34 +90,34 @@ def test_reports_known_vulnerability(repeated_run, playbook, inventory, tmp_path
     assert ("redis-holes", "pinned") in doctor_look.look(playbook, inventory, tmp_path / "doctor.json").of("warning")
 
 
-def test_rejects_downgrade_and_tls_on_vulnerable_package(everyone, playbook):
-    before = snapshot(everyone)
+def test_rejects_downgrade_and_tls_on_vulnerable_package(all_instances, playbook):
+    before = snapshot(all_instances)
     run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
     assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output
     assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", "7.0.15"]) in run.messages, run.output
-    assert snapshot(everyone) == before
-    for instance in everyone.values():
+    assert snapshot(all_instances) == before
+    for instance in all_instances.values():
         assert instance.redis().config_get("tls-port") == {"tls-port": "0"}
 
 
-def test_unattended_upgrades_neither_upgrade_nor_restart_redis(everyone, machine, playbook):
-    before = snapshot(everyone)
+def test_unattended_upgrades_neither_upgrade_nor_restart_redis(all_instances, machine, playbook):
+    before = snapshot(all_instances)
     output = machine.run(NIGHT)
     assert "Package redis-server is blacklisted" in output and "restart redis-server.service" in output, output
     run = playbook.check()
-    assert snapshot(everyone) == before
-    for name, instance in everyone.items():
+    assert snapshot(all_instances) == before
+    for name, instance in all_instances.items():
         restarts = [Message("UNIT_RESTART", instance.unit, library) for library in ("libssl.so.3", "libcrypto.so.3")]
         assert run.steps(name)[-1] in restarts, run.output
 
 
-def test_upgrade_restarts_instances_and_keeps_keys(everyone, machine, playbook):
-    for instance in everyone.values():
+def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playbook):
+    for instance in all_instances.values():
         instance.redis().mset({f"message:{number}": number for number in range(KEYS)})
-    pids = {name: instance.pid() for name, instance in everyone.items()}
+    pids = {name: instance.pid() for name, instance in all_instances.items()}
     run = playbook.run({"redis_version": "7.0.16"})
     assert installed(machine) == [f"{NEW} hold"] * 2
-    for name, instance in everyone.items():
+    for name, instance in all_instances.items():
         # The reason is now the executable rather than a library.
         assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit) and ".so" not in run.steps(name)[-1]
         assert instance.pid() != pids[name]
@@ -127,8 +127,8 @@ def test_upgrade_restarts_instances_and_keeps_keys(everyone, machine, playbook):
     assert playbook.check({"redis_version": "7.0.16", "redis_tls": "both"}).changed
 
 
-def test_rejects_unavailable_version(everyone, playbook):
-    before = snapshot(everyone)
+def test_rejects_unavailable_version(all_instances, playbook):
+    before = snapshot(all_instances)
     run = playbook.run({"redis_version": "7.0.77"}, fails=True)
     assert Message("APT_VERSION_UNAVAILABLE", "7.0.77") in run.messages, run.output
-    assert snapshot(everyone) == before
+    assert snapshot(all_instances) == before

@@ -14,13 +14,13 @@ def start_healthy(wait_until_healthy):
 
 
 @pytest.fixture(scope="session")
-def cache(everyone):
-    return {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "cache"}
+def cache(all_instances):
+    return {name: each for name, each in all_instances.items() if each.vars["redis_deployment"] == "cache"}
 
 
 @pytest.fixture(scope="session")
-def sessions(everyone):
-    return {name: each for name, each in everyone.items() if each.vars["redis_deployment"] == "sessions"}
+def sessions(all_instances):
+    return {name: each for name, each in all_instances.items() if each.vars["redis_deployment"] == "sessions"}
 
 
 @pytest.fixture(scope="session")

@@ -50,8 +50,8 @@ def test_env_file_contains_sentinel_connection_settings(playbook, cache, app_hos
     assert "another#of" not in run.output
 
 
-def test_rotation_rejects_no_client(playbook, everyone, sentinels, app_hosts):
-    instance = everyone["redis1"]
+def test_rotation_rejects_no_client(playbook, all_instances, sentinels, app_hosts):
+    instance = all_instances["redis1"]
     old = {name: instance.vars[name] for name in NEW}
     rotation, grace_period = {"redis_rotate": "cache"}, {"redis_rotate_seconds": 9}
 
@@ -62,7 +62,7 @@ def test_rotation_rejects_no_client(playbook, everyone, sentinels, app_hosts):
         clients = {
             "sentinel": sentinels["redis1"].redis(passwords["redis_sentinel_password"]),
             "cache": instance.redis(passwords["redis_users"][0]["password"], username="chat"),
-            "sessions": everyone["sessions1"].redis(passwords["redis_password"]),
+            "sessions": all_instances["sessions1"].redis(passwords["redis_password"]),
         }
         return {name for name, client in clients.items() if can_authenticate(client)}
 

@@ -4,13 +4,13 @@ import pytest
 
 
 @pytest.fixture(autouse=True)
-def delete_keys(everyone):
+def delete_keys(all_instances):
     yield
-    for instance in everyone.values():
+    for instance in all_instances.values():
         if instance.redis().role()[0] == "master":
             instance.redis().flushall()
 
 
 @pytest.fixture(scope="session")
-def standalone(everyone):
-    return {name: instance for name, instance in everyone.items() if instance.vars["redis_mode"] == "standalone"}
+def standalone(all_instances):
+    return {name: instance for name, instance in all_instances.items() if instance.vars["redis_mode"] == "standalone"}

@@ -81,20 +81,20 @@ def test_installation_is_independent_of_the_checkout(installed):
     assert [path for path in links if Path(os.path.realpath(path)).is_relative_to(instances.ROOT)] == []
 
 
-def test_site_is_idempotent_even_after_config_rewrite(installed, everyone):
-    for instance in everyone.values():
+def test_site_is_idempotent_even_after_config_rewrite(installed, all_instances):
+    for instance in all_instances.values():
         instance.redis().config_rewrite()
     output = installed.play(SITE)
     assert set(re.findall(r"changed=(\d+)", output)) == {"0"}
     assert str(instances.ROOT) not in output
 
 
-def test_role_applies_a_change_in_a_users_play(installed, everyone):
-    client = everyone["debian13"].redis()
+def test_role_applies_a_change_in_a_users_play(installed, all_instances):
+    client = all_instances["debian13"].redis()
     change = ("--extra-vars", '{"redis_host_config": {"maxmemory": "77mb"}}')
     output = installed.play(ROLE, *change)
     assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(output)
     assert client.config_get("maxmemory")["maxmemory"] == str(77 << 20)
-    assert everyone["debian12"].redis().config_get("maxmemory")["maxmemory"] != str(77 << 20)
+    assert all_instances["debian12"].redis().config_get("maxmemory")["maxmemory"] != str(77 << 20)
     assert "changed=0" in installed.play(ROLE, *change)
     assert Message("REDIS_SET_CONFIG", "maxmemory") in messages_in(installed.play(ROLE))

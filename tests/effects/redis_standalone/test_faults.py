@@ -15,8 +15,8 @@ LISTENER = "python3 -c 'import socket, time; s = socket.create_server((\"0.0.0.0
 
 
 @pytest.fixture
-def instance(everyone):
-    return everyone["ubuntu-facts"]
+def instance(all_instances):
+    return all_instances["ubuntu-facts"]
 
 
 @pytest.fixture
@@ -68,18 +68,18 @@ def test_rolls_back_a_restart_that_fails(instance, playbook):
     assert instance.run(f"systemctl cat {instance.unit}") == unit
 
 
-def test_keys_survive_a_reboot(everyone, standalone):
+def test_keys_survive_a_reboot(all_instances, standalone):
     fill(standalone)
     for instance in standalone.values():
         save(instance)
-    instances.close(everyone)
+    instances.close(all_instances)
     for container in {instance.vars["lab_container"] for instance in standalone.values()}:
         command = [instances.ROOT / "lab/podman", "restart", "--time", "30", container]
         subprocess.run(command, check=True, capture_output=True)
 
     def is_up():
         try:
-            return all(instance.redis().ping() for instance in everyone.values())
+            return all(instance.redis().ping() for instance in all_instances.values())
         except RuntimeError:  # SSH is not available yet.
             return False
 
@@ -87,9 +87,9 @@ def test_keys_survive_a_reboot(everyone, standalone):
     assert counts(standalone) == all_have(standalone)
 
 
-def test_completes_an_interrupted_change(everyone, playbook):
+def test_completes_an_interrupted_change(all_instances, playbook):
     """The integration tests interrupt the module after each step. This test kills the whole run, once per phase."""
-    instance = everyone["debian13"]
+    instance = all_instances["debian13"]
     selected, limit = {instance.name: instance}, ["--limit", instance.name]
     change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
     fill(selected)
@@ -106,8 +106,8 @@ def test_completes_an_interrupted_change(everyone, playbook):
     assert counts(selected) == all_have(selected) and in_effect(selected, "appendonly") == {"no"}
 
 
-def test_completes_an_interrupted_installation(everyone, playbook):
-    first, second = everyone["debian12"], everyone["debian12-sessions"]
+def test_completes_an_interrupted_installation(all_instances, playbook):
+    first, second = all_instances["debian12"], all_instances["debian12-sessions"]
     limit = ["--limit", f"{first},{second}"]
     first.run(f"systemctl disable --now {first.unit} {second.unit} && apt-get purge -qy redis-server redis-tools")
     first.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")

@@ -26,8 +26,8 @@ def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
 
 
-def test_audit_reports_users_denials_and_latency(everyone, playbook, tmp_path):
-    instance, path = everyone["feed1"], tmp_path / "audit.json"
+def test_audit_reports_users_denials_and_latency(all_instances, playbook, tmp_path):
+    instance, path = all_instances["feed1"], tmp_path / "audit.json"
     with pytest.raises(redis.exceptions.NoPermissionError):
         instance.redis(username="cart", password=OLD_PASSWORD).flushall()
     instance.redis().keys("nothing:*")
@@ -43,8 +43,8 @@ def test_audit_reports_users_denials_and_latency(everyone, playbook, tmp_path):
     assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
 
 
-def test_broken_replication_login_fails_the_run_and_remains_a_health_problem(everyone, playbook):
-    replica, primary = everyone["feed1"], everyone["feed2"]
+def test_broken_replication_login_fails_the_run_and_remains_a_health_problem(all_instances, playbook):
+    replica, primary = all_instances["feed1"], all_instances["feed2"]
     change = {"redis_group_config": {"masteruser": "nobody"}}
     run = playbook.run(change, LIMIT, fails=True)
     assert run.changed

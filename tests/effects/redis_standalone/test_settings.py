@@ -18,9 +18,9 @@ LIMIT = ["--limit", ",".join(NAMES)]
 
 
 @pytest.fixture(scope="module")
-def selected(everyone):
+def selected(all_instances):
     """Each test's first run reverts the previous test's settings, and the last test restores the inventory."""
-    return {name: everyone[name] for name in NAMES}
+    return {name: all_instances[name] for name in NAMES}
 
 
 def assert_log_rotates(instance, log):

@@ -5,7 +5,7 @@ import pytest
 
 
 @pytest.fixture(scope="session", autouse=True)
-def converge_at_end(playbook, everyone):
+def converge_at_end(playbook, all_instances):
     playbook.settled = True
     yield
     if not playbook.settled:
@@ -13,6 +13,6 @@ def converge_at_end(playbook, everyone):
 
 
 @pytest.fixture
-def primary(everyone):
-    [server] = instances.primaries(everyone)
+def primary(all_instances):
+    [server] = instances.primaries(all_instances)
     return server

@@ -49,7 +49,9 @@ def requires_client_certificate(server):
 def link_status(server):
     """Return master_link_status (None on a primary), using any port and administrative user that works."""
     for options in [
-        way for user in (server.user, "default") for way in ways(server, user, server.vars["redis_password"])
+        candidate
+        for user in (server.user, "default")
+        for candidate in ways(server, user, server.vars["redis_password"])
     ]:
         with contextlib.suppress(redis.ConnectionError), redis.Redis(**options, decode_responses=True) as client:
             return client.info("replication").get("master_link_status")
@@ -61,16 +63,16 @@ def outsider(inventory):
     return instances.read(inventory, "spare")["outsider"]
 
 
-def test_firewall_blocks_unrelated_host(everyone, outsider):
-    assert reachable_ports(outsider, everyone.values()) == []
-    for server in everyone.values():
+def test_firewall_blocks_unrelated_host(all_instances, outsider):
+    assert reachable_ports(outsider, all_instances.values()) == []
+    for server in all_instances.values():
         assert reachable_ports(server, [server]) == ["redis_tls_port"]
         assert server.direct().ping()
 
 
 @pytest.mark.parametrize("user", ["default", "chat", "cistern-admin"])
-def test_user_accepts_only_its_own_password(everyone, user):
-    for server in everyone.values():
+def test_user_accepts_only_its_own_password(all_instances, user):
+    for server in all_instances.values():
         passwords = {"cistern-admin": server.vars["redis_password"], "chat": "throw-away of the chat"}
         for password in [*passwords.values(), ""]:
             tls, _plain = ways(server, user, password)
@@ -82,8 +84,8 @@ def test_user_accepts_only_its_own_password(everyone, user):
                     client.ping()
 
 
-def test_disables_and_enables_mtls_without_failed_requests(everyone, primary, playbook, outsider):
-    servers = everyone.values()
+def test_disables_and_enables_mtls_without_failed_requests(all_instances, primary, playbook, outsider):
+    servers = all_instances.values()
     pids = [server.pid() for server in servers]
     plain_text = {"redis_tls": "off", "redis_default_user": True}
 
@@ -111,6 +113,6 @@ def test_disables_and_enables_mtls_without_failed_requests(everyone, primary, pl
         assert not requires_client_certificate(primary)
         advance(None, "redis_tls_port")
         assert requires_client_certificate(primary)
-    assert client.failed == [] and len(client.by) == 2
+    assert client.failed == [] and len(client.ports_used) == 2
     assert [server.pid() for server in servers] == pids
     assert playbook.run().changed == 0

@@ -54,13 +54,15 @@ def fetch_certificate(server, name=None):
         return ssl.DER_cert_to_PEM_cert(stream.getpeercert(binary_form=True))
 
 
-def link_statuses(everyone, password, ca):
-    clients = [redis.Redis(**ways(server, server.user, password, ssl_ca_certs=ca)[0]) for server in everyone.values()]
+def link_statuses(all_instances, password, ca):
+    clients = [
+        redis.Redis(**ways(server, server.user, password, ssl_ca_certs=ca)[0]) for server in all_instances.values()
+    ]
     return {client.info("replication").get("master_link_status") for client in clients}
 
 
-def test_replaces_expired_and_rotated_certificates(everyone, playbook, authority, tmp_path):
-    server, other = everyone["feed1"], everyone["feed2"]
+def test_replaces_expired_and_rotated_certificates(all_instances, playbook, authority, tmp_path):
+    server, other = all_instances["feed1"], all_instances["feed2"]
     clients = [server.direct(seconds=30), other.direct(seconds=30)]
     client_ids, previous, pid = [client.client_id() for client in clients], fetch_certificate(other), server.pid()
     # The client certificate that the run itself uses has expired too, and the CA file is damaged.
@@ -82,8 +84,8 @@ def test_replaces_expired_and_rotated_certificates(everyone, playbook, authority
     assert server.pid() == pid and playbook.run().changed == 0
 
 
-def test_rejects_partial_ca_change_and_unsupported_certificate_login(everyone, primary, playbook, new_ca_dir):
-    [replica] = {*everyone.values()} - {primary}
+def test_rejects_partial_ca_change_and_unsupported_certificate_login(all_instances, primary, playbook, new_ca_dir):
+    [replica] = {*all_instances.values()} - {primary}
     previous, version = fetch_certificate(primary), primary.redis().info("server")["redis_version"]
     variables = {"redis_ca_dir": str(new_ca_dir), "redis_tls_clients": "certificate"}
     run = playbook.run(variables, ["--limit", primary.name], fails=True)
@@ -95,36 +97,38 @@ def test_rejects_partial_ca_change_and_unsupported_certificate_login(everyone, p
 
 
 @pytest.fixture
-def restored_ca_dir(everyone, authority, ca_dir, new_ca_dir, tmp_path):
+def restored_ca_dir(all_instances, authority, ca_dir, new_ca_dir, tmp_path):
     """A copy of the original CA directory that trusts the new CA and has an externally issued certificate for feed2."""
     path = shutil.copytree(ca_dir, tmp_path / "restored")
     for name in ("trusted", "issued"):
         (path / name).mkdir()
     shutil.copy(new_ca_dir / "ca.crt", path / "trusted")
-    pair = authority.certificate_for(tmp_path / "external", "feed2", until=90 * DAY, address=everyone["feed2"].address)
+    pair = authority.certificate_for(
+        tmp_path / "external", "feed2", until=90 * DAY, address=all_instances["feed2"].address
+    )
     shutil.copy(pair["sslcert"], path / "issued/feed2.crt")
     shutil.copy(pair["sslkey"], path / "issued/feed2.key")
     return path
 
 
-def test_changes_ca_and_password_without_failed_requests(everyone, primary, playbook, new_ca_dir, restored_ca_dir):
+def test_changes_ca_and_password_without_failed_requests(all_instances, primary, playbook, new_ca_dir, restored_ca_dir):
     application = instances.read(playbook.inventory, "app")["app1"]
     bundle = new_ca_dir.parent / "bundle.crt"
     bundle.write_text((restored_ca_dir / "ca.crt").read_text() + (new_ca_dir / "ca.crt").read_text())
-    clients = [server.direct(seconds=30) for server in everyone.values()]
+    clients = [server.direct(seconds=30) for server in all_instances.values()]
     client_ids = [client.client_id() for client in clients]
     changed = {"redis_ca_dir": str(new_ca_dir), "redis_password": "another throw-away"}
     with EitherWay(primary, ssl_ca_certs=str(bundle)) as load:
         run = playbook.run(changed)
         assert Message("TLS_INSTALL_CERTIFICATE", text_of(OTHER_CA)) in run.steps("feed1"), run.output
-        assert link_statuses(everyone, changed["redis_password"], str(bundle)) == {None, "up"}
+        assert link_statuses(all_instances, changed["redis_password"], str(bundle)) == {None, "up"}
         playbook.run(changed, name="app_env")
         issuer = application.run(f"openssl x509 -noout -issuer -in {DIRECTORY}/application.crt")
         assert re.fullmatch("issuer=CN ?= ?another", issuer.strip())
 
         playbook.run({"redis_ca_dir": str(restored_ca_dir)})
-        assert link_statuses(everyone, primary.vars["redis_password"], primary.ca) == {None, "up"}
-        assert fetch_certificate(everyone["feed2"]) == (restored_ca_dir / "issued/feed2.crt").read_text()
+        assert link_statuses(all_instances, primary.vars["redis_password"], primary.ca) == {None, "up"}
+        assert fetch_certificate(all_instances["feed2"]) == (restored_ca_dir / "issued/feed2.crt").read_text()
         playbook.run()
-    assert load.failed == [] and load.came > 0
+    assert load.failed == [] and load.succeeded > 0
     assert [client.client_id() for client in clients] == client_ids and primary.direct(seconds=30).ping()

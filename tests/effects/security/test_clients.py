@@ -17,9 +17,9 @@ def test_application_connects_with_its_env_file(playbook, primary, inventory, tm
     host = instances.read(inventory, "app")["app1"].host
     assert playbook.run(name="app_env").changed > 0 and playbook.run(name="app_env").changed == 0
     # The application host has no Redis client.
-    words = r"""printf 'AUTH %s "%s"\r\nPING\r\nQUIT\r\n' "$REDIS_USERNAME" "$REDIS_PASSWORD" """
+    login = r"""printf 'AUTH %s "%s"\r\nPING\r\nQUIT\r\n' "$REDIS_USERNAME" "$REDIS_PASSWORD" """
     command = (
-        f"set -a; . /srv/app/.env; {words} | openssl s_client -quiet -verify_return_error -CAfile $REDIS_TLS_CA "
+        f"set -a; . /srv/app/.env; {login} | openssl s_client -quiet -verify_return_error -CAfile $REDIS_TLS_CA "
         f"-cert $REDIS_TLS_CERT -key $REDIS_TLS_KEY -connect {primary.address}:{primary.port} 2> /dev/null"
     )
     assert "+PONG" in host.check_output("runuser -u ops -- sh -c %s", command)
@@ -29,7 +29,7 @@ def test_application_connects_with_its_env_file(playbook, primary, inventory, tm
     assert found.critical | found.of("warning") == set()
 
 
-def test_operations_use_host_client_certificate(everyone, primary, playbook, tmp_path):
+def test_operations_use_host_client_certificate(all_instances, primary, playbook, tmp_path):
     primary.redis().flushall()
     for number in range(9):
         primary.redis().set(f"message:{number}", "x", ex=250)
@@ -38,4 +38,4 @@ def test_operations_use_host_client_certificate(everyone, primary, playbook, tmp
     playbook.run(name="cache_invalidate", options=["-e", "family=message"])
     assert primary.redis().dbsize() == 0
     playbook.run({"redis_failover": "feed"}, name="redis_failover")
-    assert instances.primaries(everyone) != [primary]
+    assert instances.primaries(all_instances) != [primary]

@@ -10,7 +10,7 @@ SCRAPE = "python3 -c 'import urllib.request as u; print(u.urlopen(\"http://{0}:9
 
 @pytest.fixture
 def monitored(playbook):
-    """Install the services and remove them afterwards. The scenario's final check run detects leftovers."""
+    """Install the services and remove them afterwards. The scenario's final run in check mode detects leftovers."""
     playbook.run(options=MONITORED, name="site")
     yield
     playbook.run(options=[*MONITORED, "-e", "monitoring_remove=all"], name="monitoring_remove")
@@ -18,10 +18,10 @@ def monitored(playbook):
     playbook.settled = True
 
 
-def test_services_use_host_client_certificate(monitored, everyone):
-    for server in everyone.values():
+def test_services_use_host_client_certificate(monitored, all_instances):
+    for server in all_instances.values():
         assert "\nredis_up 1\n" in server.run(SCRAPE.format(server.address, server.port))
         server.run("systemctl start cistern-cache-metrics-redis cistern-redis-backup-redis@take")
-    [replica] = [each for each in everyone.values() if each.role() == "slave"]
+    [replica] = [each for each in all_instances.values() if each.role() == "slave"]
     assert '"took": true' in replica.run("cat /var/lib/cistern/redis-backup/redis/take.json")
     assert "cistern_cache_family_keys" in replica.run("cat /var/lib/prometheus/node-exporter/cistern-cache*.prom")

@@ -4,8 +4,8 @@ from messages import codes_in
 from waiting import wait_for
 
 
-def test_systemd_restarts_an_emptied_primary_with_the_data_of_its_replica(everyone, primary):
-    [replica] = [server for server in everyone.values() if server is not primary]
+def test_systemd_restarts_an_emptied_primary_with_the_data_of_its_replica(all_instances, primary):
+    [replica] = [server for server in all_instances.values() if server is not primary]
     keys, pid = {f"start-guard:{number}": number for number in range(500)}, primary.pid()
     primary.redis().mset(keys)
     wait_for(lambda: replica.redis().exists(*keys) == len(keys))
@@ -18,8 +18,8 @@ def test_systemd_restarts_an_emptied_primary_with_the_data_of_its_replica(everyo
     primary.direct().delete(*keys)
 
 
-def test_cleanly_stopped_primary_does_not_wait_for_its_replica(everyone, primary):
-    [replica] = [server for server in everyone.values() if server is not primary]
+def test_cleanly_stopped_primary_does_not_wait_for_its_replica(all_instances, primary):
+    [replica] = [server for server in all_instances.values() if server is not primary]
     replica.run(f"systemctl stop {replica.unit}")
     try:
         primary.run(f"systemctl restart {primary.unit}")

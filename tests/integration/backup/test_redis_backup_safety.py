@@ -1,4 +1,4 @@
-"""The last good backup survives a data loss, and a restore finds it on any member (cases A4 and A5)."""
+"""The last good backup survives a data loss, and a restore finds it on any member."""
 
 import pytest
 from local_backups import backup_settings, install_backups, restore_across_members

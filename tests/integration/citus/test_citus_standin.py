@@ -53,7 +53,7 @@ def test_only_the_stand_in_identifies_as_a_stand_in(cluster):
         assert ("stand-in" in cluster.sql(query)) != citus_packages.source().is_real
 
 
-def test_nodes_are_added_once_and_see_each_other(cluster):
+def test_adding_nodes_is_idempotent_and_connects_them(cluster):
     for _ in range(2):
         cluster.sql(f"SELECT citus_set_coordinator_host({cluster.coordinator.at})")
         added = [cluster.sql(f"SELECT citus_add_node({worker.at})") for worker in cluster.workers]
@@ -72,7 +72,7 @@ def test_rejects_node_changes_on_workers_and_for_unknown_nodes(cluster):
     assert "Connection refused" in cluster.refused(f"SELECT citus_add_node('{worker.address}', 1)")
 
 
-def test_a_node_without_the_extension_is_not_added(cluster):
+def test_rejects_node_without_the_extension(cluster):
     worker = cluster.workers[-1]
     cluster.sql(f"SELECT citus_remove_node({worker.at})")
     assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == len(cluster.workers) + 1, (
@@ -84,7 +84,7 @@ def test_a_node_without_the_extension_is_not_added(cluster):
     cluster.sql(f"SELECT citus_add_node({worker.at})")
 
 
-def test_roles_reach_the_workers(cluster):
+def test_role_changes_propagate_to_workers(cluster):
     cluster.sql("CREATE ROLE standin_app LOGIN PASSWORD 'throw-away'")
     cluster.sql("ALTER ROLE standin_app PASSWORD 'another'")
     password = "SELECT rolpassword FROM pg_authid WHERE rolname = 'standin_app'"
@@ -93,7 +93,7 @@ def test_roles_reach_the_workers(cluster):
     assert not any(worker.sql(password) for worker in cluster.workers)
 
 
-def test_tables_are_distributed_once_and_with_the_right_key(cluster):
+def test_distributes_tables_and_rejects_invalid_or_repeated_distribution(cluster):
     cluster.sql("CREATE TABLE talks (id bigint PRIMARY KEY, topic text)")
     cluster.sql("CREATE TABLE words (talk bigint REFERENCES talks, id int, PRIMARY KEY (talk, id))")
     cluster.sql("CREATE TABLE lands (code text PRIMARY KEY)")
@@ -109,7 +109,7 @@ def test_tables_are_distributed_once_and_with_the_right_key(cluster):
     assert max(cluster.shards()) - min(cluster.shards()) <= 2
 
 
-def test_a_drained_node_can_be_removed_and_come_back(cluster):
+def test_drained_node_can_be_removed_and_added_again(cluster):
     worker = cluster.workers[0]
     assert "contains the only shard placement" in cluster.refused(f"SELECT citus_remove_node({worker.at})")
     cluster.sql(f"SELECT citus_drain_node({worker.at}, 'block_writes')")
@@ -124,7 +124,7 @@ def test_a_drained_node_can_be_removed_and_come_back(cluster):
     assert "No moves available" in cluster.sql("SELECT citus_rebalance_start()")
 
 
-def test_a_drain_that_fails_leaves_the_node_without_new_shards(cluster):
+def test_failed_drain_leaves_shouldhaveshards_false(cluster):
     worker = cluster.workers[0]
     cluster.sql("CREATE TABLE keyless (id int)")
     cluster.sql("SELECT create_distributed_table('keyless', 'id', shard_count => 4)")
@@ -134,7 +134,7 @@ def test_a_drain_that_fails_leaves_the_node_without_new_shards(cluster):
     cluster.sql("DROP TABLE keyless")
 
 
-def test_a_command_runs_on_every_node(cluster):
+def test_runs_commands_on_all_nodes(cluster):
     nodes = len(cluster.workers) + 1
     assert cluster.sql("SELECT result FROM run_command_on_all_nodes('SELECT 1')").splitlines() == ["1"] * nodes
     failed = cluster.sql("SELECT success, result FROM run_command_on_workers('SELECT 1/0')").splitlines()

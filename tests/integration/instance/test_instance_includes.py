@@ -1,4 +1,4 @@
-"""Precedence between the baseline, included files and the inventory (case B9)."""
+"""Precedence between the baseline, included files and the inventory."""
 
 import pytest
 from local_deployment import Deployment

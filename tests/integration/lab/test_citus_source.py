@@ -89,7 +89,7 @@ def test_falls_back_with_notice_when_vendor_is_unreachable(unreachable, environm
     assert codes_in(source.notice()) == ["CITUS_STAND_IN_USED"] and unreachable in source.notice()
 
 
-def test_switch_makes_fallback_an_error(unreachable):
+def test_require_real_turns_fallback_into_an_error(unreachable):
     with raises(SourceError, "CITUS_VENDOR_UNREACHABLE", unreachable):
         select_source({"CITUS_TEST_REQUIRE_REAL": "1"}, unreachable)
 

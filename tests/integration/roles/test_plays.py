@@ -6,6 +6,7 @@ import re
 import plays
 import pytest
 import yaml
+from instances import ROOT
 from messages import Message, messages_in
 
 PASSWORD = "long-enough-for-the-check"
@@ -72,7 +73,8 @@ def test_refuses_play_keywords_before_contacting_a_host(run, keywords, code):
 
 
 def test_explains_start_at_task(run):
-    output = run({"vars": VALID, "roles": [ROLE]}, "--start-at-task", "Inspect the host", fails=True)
+    task = yaml.safe_load((ROOT / "roles/redis/tasks/machine.yml").read_text())[0]["name"]
+    output = run({"vars": VALID, "roles": [ROLE]}, "--start-at-task", task, fails=True)
     assert "[ROLE_TASKS_SKIPPED]" in output
 
 

@@ -1,2 +1,2 @@
-# A third of what each task of the tests costs their hosts; see lab/bytecode.py.
+# Caching bytecode saves a third of each task's CPU time on the hosts; see lab/bytecode.py.
 lab_keeps_bytecode: true
